@@ -2,6 +2,7 @@
  *  found on the shortest way to it. Not here: the systems (composed.ts and others), what must hold of them
  *  (the systems say so themselves, step by step). @module */
 import type { Transition } from '../../src/core/kernel/observer.ts';
+import type { TraceStep } from '../../src/core/traces/trace.ts';
 import { StateSet, copy } from './state-set.ts';
 
 /** One step of a system: its name, the state that it leads to, and what is wrong with it. */
@@ -27,6 +28,8 @@ export interface System {
   canonical?(state: Uint8Array): void;
   /** What the machines do in the move of this label, where the system can tell. */
   did?(before: Uint8Array, label: string): readonly Transition[];
+  /** The machines that begin in the move of this label, with their states after it. */
+  begun?(before: Uint8Array, label: string): NonNullable<TraceStep['begun']>;
   /** What must come of the move of this label, and the statement that says so, where the system can tell.
    *  @param about the statement that is asked about, if several say something of the move */
   due?(

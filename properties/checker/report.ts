@@ -2,31 +2,28 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeTrace } from '../../src/core/traces/trace.ts';
+import { storyText } from '../random/story/text.ts';
 import type { Check } from './check.ts';
-import type { System } from './explore.ts';
-import { runText, withStory } from './story/story.ts';
-import { dueIn, traceOf } from './trace.ts';
+import { traceOf } from './trace.ts';
 
 export const dialogue = (way: readonly string[]): string =>
   way.map((step, index) => `    ${String(index + 1).padStart(2)}  ${step}`).join('\n');
 
 /** The statement, its story, and the commands that show it again.
- *  @param traces the folder for the trace
- *  @param system the one that was explored */
+ *  @param traces the folder for the trace */
 export function reportOf(
   check: Check,
   scope: string,
   [broken, way]: readonly [string, readonly string[]],
   traces: string,
-  system: System,
 ): string {
-  const trace = withStory(traceOf(check, scope, way, { broken }));
+  const trace = traceOf(check, scope, way, { broken });
   const file = join(traces, `${check.name} ${broken}.jsonl`.replaceAll(' ', '-'));
   mkdirSync(traces, { recursive: true });
   writeFileSync(file, encodeTrace(trace));
   return [
-    `${broken}: ${check.statements[broken]}${dueIn(system, way, broken)}`,
-    runText(trace),
+    `${broken}: ${check.statements[broken]}`,
+    storyText(trace.header.story),
     `  see it: npm run waystate -- inspect ${file}`,
     `  again: npm run waystate -- replay ${file}`,
   ].join('\n');

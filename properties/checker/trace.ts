@@ -3,8 +3,10 @@
  *  (src/core/traces/trace.ts), the other kinds (properties/commands/replay.ts). @module */
 import type { Transition } from '../../src/core/kernel/observer.ts';
 import { TRACE_VERSION, TraceError } from '../../src/core/traces/trace.ts';
+import type { Story } from '../../src/core/traces/story.ts';
 import type { Trace, TraceQueue, TraceStep } from '../../src/core/traces/trace.ts';
 import { catalogue } from '../../machines/catalogue.ts';
+import { AccountSystem } from './account/system.ts';
 import { checks } from './checks.ts';
 import { mutantNamed } from '../mutants/operators.ts';
 import type { Check, Substitutes } from './check.ts';
@@ -16,6 +18,12 @@ import type { Item } from './remote.ts';
 import { nameOf } from './scope.ts';
 import type { Scope } from './scope.ts';
 import { composedCheck } from './scopes.ts';
+import { castOfAccount } from './story/account.ts';
+import { castOfAlone } from './story/alone.ts';
+import { castOfComposed } from './story/composed.ts';
+import { faultOf, retold, storyWith } from './story/telling.ts';
+import type { Cast } from './story/telling.ts';
+import { TwoSided } from './two-sided.ts';
 import { negativeControls } from './variants.ts';
 
 /** Which system a way leads through. */
@@ -35,27 +43,47 @@ interface ExplorerReplay extends Walked {
   readonly way: readonly string[];
 }
 
-/** Writes a way down.
+/** A trace that tells its failure as a story. */
+export type ToldTrace = Trace & { readonly header: { readonly story: Story } };
+
+/** Writes a way down, with its story.
  *  @param way the labels of the moves, from the first state on
  *  @param options `broken`: the name of the statement that the way refutes; `variant`: the name of the negative control
  *  that it is a way of, whose scope then counts; `mutant`: the name of the wrong machine that it is a way of
  *  @throws TraceError when the system can't be found by these names, or has no such way
  *  @example
  *  for (const [broken, way] of explore(scope.system()).broken) writeFileSync(file, encodeTrace(traceOf(check, scope.name, way, { broken }))); */
-export function traceOf(check: Check, scopeName: string, way: readonly string[], { variant, mutant, broken }: { readonly variant?: string; readonly mutant?: string; readonly broken: string }): Trace {
+export function traceOf(
+  check: Check,
+  scopeName: string,
+  way: readonly string[],
+  { variant, mutant, broken }: { readonly variant?: string; readonly mutant?: string; readonly broken: string },
+): ToldTrace {
   const replay = { check: check.name, ...(variant === undefined ? { scope: scopeName } : { control: variant }), ...(mutant !== undefined && { mutant }), way };
   const control = variant === undefined ? undefined : controlNamed(variant);
+  const system = systemOf(replay);
+  const cast = castOf(system, check.name, way);
+  const steps = [...stepsOf(system, way)];
+  const statement = check.statements[broken] ?? broken;
+  const fault = dueIn(system, way, broken) ?? (cast.machines ? `That breaks the rule: ${statement}` : faultOf(broken));
   return {
     header: {
       waystate: 'trace', version: TRACE_VERSION, kind: 'explorer',
-      title: `A way in which ${broken} is broken: ${check.name}, ${control === undefined ? scopeName : control.name}`,
-      theorem: { name: broken, statement: check.statements[broken] ?? broken },
+      title: `A run that breaks ${broken}`,
+      theorem: { name: broken, statement },
       ...(control !== undefined && { fault: control.about }),
-      ...(mutant !== undefined && { fault: `A wrong machine: ${mutant}.${dueIn(systemOf(replay), way, broken)}` }),
-      replay, again: 'waystate replay FILE',
+      ...(mutant !== undefined && { fault: `A wrong machine: ${mutant}.` }),
+      story: storyWith(cast, steps, fault),
+      replay,
     },
-    steps: [...stepsOf(systemOf(replay), way)],
+    steps: steps.map((step) => retold(cast, step)),
   };
+}
+
+function castOf(system: System, check: string, way: readonly string[]): Cast {
+  if (system instanceof Composed) return castOfComposed(system.scope, way);
+  if (system instanceof AccountSystem) return castOfAccount(way);
+  return castOfAlone(checks.find(({ name }) => name === check)?.machines[0] ?? '', system instanceof TwoSided);
 }
 
 /** Takes the way of a trace again, in the same system of this build.
@@ -68,7 +96,9 @@ export function replayExplorer({ header }: Trace): Iterable<TraceStep> {
   const isName = (value: unknown): boolean => value === undefined || typeof value === 'string';
   if (typeof check !== 'string' || !isName(scope) || !isName(control) || !isName(mutant)) throw new TraceError('line 1: replay must have the names of a check and of a scope or a control');
   if (!Array.isArray(way) || !way.every((label) => typeof label === 'string')) throw new TraceError('line 1: replay.way must be a list of labels');
-  return stepsOf(systemOf(header.replay as unknown as ExplorerReplay), way);
+  const system = systemOf(header.replay as unknown as ExplorerReplay);
+  const cast = castOf(system, check, way);
+  return stepsOf(system, way).map((step) => retold(cast, step));
 }
 
 /** The system that a way leads through, made anew.
@@ -110,7 +140,8 @@ function* stepsOf(system: System, way: readonly string[]): Generator<TraceStep> 
   for (const [index, label] of way.entries()) {
     const move = moveNamed(system, state, label, index + 1);
     const queues = system instanceof Composed ? queuesOf(system, move.state) : [];
-    const begun = system instanceof Composed ? begunIn(system, state, move.state) : [];
+    const begun =
+      system instanceof Composed ? begunIn(system, state, move.state) : (system.begun?.(state, label) ?? []);
     const waits = JSON.stringify(queues);
     const broken = index + 1 < way.length ? move.broken : [...new Set([...move.broken, ...restOf(system, move.state)])];
     yield {
@@ -127,11 +158,11 @@ function* stepsOf(system: System, way: readonly string[]): Generator<TraceStep> 
 }
 
 /** What must have come of the last move of a way by a statement, where the system can tell. */
-export function dueIn(system: System, way: readonly string[], broken: string): string {
-  if (system.due === undefined) return '';
+function dueIn(system: System, way: readonly string[], broken: string): string | undefined {
+  if (system.due === undefined) return undefined;
   const before = way.slice(0, -1).reduce((state, label, index) => moveNamed(system, state, label, index + 1).state, system.initial);
   const due = system.due(before, way.at(-1) ?? '', broken);
-  return due?.statement === broken ? ` ${due.words}` : '';
+  return due?.statement === broken ? due.words : undefined;
 }
 
 /** The move with this label.

@@ -111,7 +111,7 @@ function checkScope(check: Check, { name, bounds, system: make }: CheckScope): r
   if (seen.length > 0) console.log(`  seen: ${seen.map(([what, times]) => `${what} ${times}`).join(', ')}`);
   if (isAccount) console.log(`  allowances: ${listAllowances(system.allowances)}`);
   const counted = [found.states, found.transitions, found.depth] as const;
-  for (const broken of found.broken) fail(reportOf(check, name, broken, values.traces, system));
+  for (const broken of found.broken) fail(reportOf(check, name, broken, values.traces));
   if (found.broken.size === 0) {
     scopeCounts.set(`${check.name}: ${name}`, counted);
     checkWitnesses(check.name, name, witnessesOf(system));

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeTrace } from '../../src/core/traces/trace.ts';
 import type { Trace } from '../../src/core/traces/trace.ts';
-import { runText } from '../checker/story/story.ts';
+import { storyText } from '../random/story/text.ts';
 import { editedMachine } from '../commands/edited.ts';
 import { readCommandLine, refuse } from '../support/command-line.ts';
 import { contradictionOf, holdsForLists } from './deliveries.ts';
@@ -108,7 +108,7 @@ function tell(
   const run = explored ?? (trial && trialTrace(theorem, trial, wrong?.about));
   if (run === undefined)
     console.log(`  The explorer knows no run, and these values give none: not proved, and not refuted.\n  ${ADVICE}`);
-  else console.log(`  A run from the start breaks ${run.header.theorem?.name}:\n${runText(run)}`);
+  else console.log(`  A run from the start breaks ${run.header.theorem?.name}:\n${storyText(run.header.story)}`);
   const file = save(run ?? trace, theorem.name);
   console.log(`  trace: ${file}\n  open it: npm run waystate -- inspect ${file}`);
   return { ...explanation, refuted: run !== undefined, ...(run === undefined && { advice: ADVICE }), trace: file };

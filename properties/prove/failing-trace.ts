@@ -3,6 +3,8 @@
  *  start (runs.ts, trial-trace.ts), what a trace is (src/core/traces/trace.ts). @module */
 import { TRACE_VERSION } from '../../src/core/traces/trace.ts';
 import type { Trace, TraceStep } from '../../src/core/traces/trace.ts';
+import { retold, storyWith } from '../checker/story/telling.ts';
+import { CLIENT, castOfProof } from './cast.ts';
 import type { Constants } from './evaluate.ts';
 import { machinesOf, valueText } from './explanation.ts';
 import type { Failing, Proof, Values } from './induction.ts';
@@ -13,18 +15,18 @@ import type { Failing, Proof, Values } from './induction.ts';
  *  writeFileSync(file, encodeTrace(failingTrace(theorem, failing))); */
 export function failingTrace(theorem: Proof['theorem'], failing: Failing, fault?: string): Trace {
   const { name, isAboutMessage } = theorem;
-  const [of, begins] = isAboutMessage ? ['a message', 'is accepted'] : ['a resource', 'is bound'];
+  const [subject, begins] = isAboutMessage ? ['a message', 'is accepted'] : ['a resource', 'is bound'];
   const { part, label, before, after, broken } = failing;
   const first = label === undefined ? after : before;
   const otherwise = part === 'implied' ? `The invariant doesn't imply ${name}.` : "The proof can't follow this step.";
   const why = broken.length === 0 ? otherwise : `Not so afterwards: ${broken.join(' ')}`;
   const begin: TraceStep = {
     step: 1,
-    label: `${of} ${part === 'initially' ? begins : 'is in a state that the invariant allows'}`,
+    label: `${subject} ${part === 'initially' ? begins : 'is in a state that the invariant allows'}`,
     note: noteOf(first),
     transitions: [],
     shown: [],
-    begun: machinesIn(first).map(([machine, state]) => ({ machine, of, state })),
+    begun: machinesIn(first).map(([machine, state]) => ({ machine, of: CLIENT, state })),
   };
   const steps: readonly TraceStep[] =
     label === undefined
@@ -41,10 +43,11 @@ export function failingTrace(theorem: Proof['theorem'], failing: Failing, fault?
               // A machine that stays in its state may have changed its context.
               return JSON.stringify(from) === JSON.stringify(to) && !machinesOf(failing).includes(machine)
                 ? []
-                : [{ machine, of, event: { type: label }, from, to, effects: [], ignored: false }];
+                : [{ machine, of: CLIENT, event: { type: label }, from, to, effects: [], ignored: false }];
             }),
           },
         ];
+  const cast = { ...castOfProof(machinesIn(first).map(([machine]) => machine)), situation: 'No run need lead here' };
   return {
     header: {
       waystate: 'trace',
@@ -52,9 +55,10 @@ export function failingTrace(theorem: Proof['theorem'], failing: Failing, fault?
       kind: 'watched',
       title: `The step at which the proof of ${name} fails, which is no run from the start`,
       ...(fault !== undefined && { fault }),
+      story: storyWith(cast, steps, why),
       replay: {},
     },
-    steps,
+    steps: steps.map((step) => retold(cast, step)),
   };
 }
 

@@ -1,15 +1,13 @@
 /** A run from the start for a proof that fails, where the explorer finds one. Not here: the failing step itself, to
  *  which no run need lead (failing-trace.ts). @module */
-import type { Trace } from '../../src/core/traces/trace.ts';
 import type { Check } from '../checker/check.ts';
 import { findCounterexample } from '../checker/counterexample.ts';
 import { explore } from '../checker/explore.ts';
 import type { Exploration } from '../checker/explore.ts';
 import { aloneChecks } from '../checker/machines/checks.ts';
 import { composedCheck } from '../checker/scopes.ts';
-import { withStory } from '../checker/story/story.ts';
 import { systemOf, traceOf } from '../checker/trace.ts';
-import type { Walked } from '../checker/trace.ts';
+import type { ToldTrace, Walked } from '../checker/trace.ts';
 import type { NegativeControl } from '../checker/variants.ts';
 
 /** More states than are looked at in one scope. */
@@ -30,12 +28,12 @@ function firstRun(
   checks: readonly Check[],
   isWanted: (statement: string) => boolean,
   mutant?: string,
-): Trace | undefined {
+): ToldTrace | undefined {
   const wrong = mutant === undefined ? {} : { mutant };
   for (const check of checks)
     for (const { name } of check.scopes.filter(({ run }) => run === 'test'))
       for (const [broken, way] of brokenIn({ check: check.name, scope: name, ...wrong }))
-        if (isWanted(broken)) return withStory(traceOf(check, name, way, { broken, ...wrong }));
+        if (isWanted(broken)) return traceOf(check, name, way, { broken, ...wrong });
   return undefined;
 }
 
@@ -43,7 +41,7 @@ function firstRun(
  *  only for a mutant, which has just one.
  *  @param machines those that take part in the failing step
  *  @param mutant the name of a wrong machine */
-export function runTo(theorem: string, machines: readonly string[], mutant?: string): Trace | undefined {
+export function runTo(theorem: string, machines: readonly string[], mutant?: string): ToldTrace | undefined {
   const composed = machines.every((each) => composedCheck.machines.includes(each)) ? [composedCheck] : [];
   const alone = aloneChecks.filter((check) => check.machines.some((each) => machines.includes(each)));
   return (
@@ -54,11 +52,7 @@ export function runTo(theorem: string, machines: readonly string[], mutant?: str
 }
 
 /** A run of a negative control that breaks a theorem, or else the statement that the control is for. */
-export function runOfControl(theorem: string, { name, refutes }: NegativeControl): Trace | undefined {
+export function runOfControl(theorem: string, { name, refutes }: NegativeControl): ToldTrace | undefined {
   const walked = { check: composedCheck.name, control: name };
-  const run = findCounterexample(
-    walked,
-    [...brokenIn(walked).keys()].find((each) => isPartOf(theorem, each)) ?? refutes,
-  );
-  return run && withStory(run);
+  return findCounterexample(walked, [...brokenIn(walked).keys()].find((each) => isPartOf(theorem, each)) ?? refutes);
 }

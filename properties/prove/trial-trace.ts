@@ -1,34 +1,14 @@
 /** The run that a failed proof's values have given (trial.ts), as a trace. @module */
 import type { Transition } from '../../src/core/kernel/observer.ts';
 import { TRACE_VERSION } from '../../src/core/traces/trace.ts';
-import type { Trace, TraceStep } from '../../src/core/traces/trace.ts';
-import { TIMER, storyWith, wordsOfTimer } from '../checker/story/telling.ts';
-import type { Cast } from '../checker/story/telling.ts';
+import type { TraceStep } from '../../src/core/traces/trace.ts';
+import { TIMER, faultOf, retold, storyWith, wordsOfTimer } from '../checker/story/telling.ts';
+import type { ToldTrace } from '../checker/trace.ts';
+import { CLIENT, castOfProof } from './cast.ts';
 import { evaluate } from './evaluate.ts';
 import { machinesIn, stateValueOf } from './failing-trace.ts';
 import type { ProvedTheorem } from './theorems.ts';
 import type { Trial, TrialStep } from './trial.ts';
-
-const [CLIENT, JULIET] = ['juliet', 'juliet@localhost/phone'];
-
-/** What she reads, by the way's word for it. */
-const readings: Readonly<Record<string, string>> = {
-  welcome: 'You have joined the room',
-  goodbye: 'You have left the room',
-  refusal: 'The room refuses you',
-  available: 'You are available',
-  unavailable: 'You are unavailable',
-  close: 'The stream is closed',
-};
-
-const cast: Cast = {
-  clients: new Map([[JULIET, [CLIENT]]]),
-  tell({ label, shown }) {
-    const read = shown.flatMap(({ what }) => (what in readings ? [[JULIET, readings[what] as string] as const] : []));
-    const [, act] = /^the client (.*)/.exec(label) ?? [];
-    return { ...(act === undefined ? { does: label } : { by: JULIET, does: act }), read, unseen: [] };
-  },
-};
 
 /** The label of a way, with the fields of its event that have mattered. */
 function labelOf({ way, before }: TrialStep): string {
@@ -42,7 +22,7 @@ function labelOf({ way, before }: TrialStep): string {
   return fields.length === 0 ? label : `${label} with ${fields.join(' and ')}`;
 }
 
-function transitionsOf({ way, before }: TrialStep, of: string): Transition[] {
+function transitionsOf({ way, before }: TrialStep): Transition[] {
   const states = { ...before };
   return way.taken.flatMap(({ machine, event, to, isIgnored }) => {
     const from = states[machine];
@@ -50,26 +30,23 @@ function transitionsOf({ way, before }: TrialStep, of: string): Transition[] {
     if (isIgnored || from === undefined) return [];
     if (to !== undefined) states[machine] = `${machine}.${to}`;
     const move = { from: stateValueOf(String(from)), to: stateValueOf(String(states[machine])) };
-    return { machine, of, event: { type: event }, ...move, effects: [], ignored: false };
+    return { machine, of: CLIENT, event: { type: event }, ...move, effects: [], ignored: false };
   });
 }
 
 /** @param fault what is wrong with the server, if that is known */
-export function trialTrace(theorem: ProvedTheorem, { first, steps }: Trial, fault?: string): Trace {
+export function trialTrace(theorem: ProvedTheorem, { first, steps }: Trial, fault?: string): ToldTrace {
   const { name, statement, invariants, isAboutMessage, isAboutVisit } = theorem;
-  const [of, label] = isAboutMessage
-    ? ['the message', 'the message is accepted']
-    : isAboutVisit
-      ? ['the visit', 'no visit has begun']
-      : [CLIENT, 'the client logs in'];
-  const begun = machinesIn(first).map(([machine, state]) => ({ machine, of, state }));
+  const label = isAboutMessage ? 'the message is accepted' : isAboutVisit ? 'no visit has begun' : 'the client logs in';
+  const begun = machinesIn(first).map(([machine, state]) => ({ machine, of: CLIENT, state }));
+  const cast = castOfProof(begun.map(({ machine }) => machine));
   const later = steps.map((step, index): TraceStep => {
     const lost = invariants.filter(({ formula }) => evaluate(formula, step.before) && !evaluate(formula, step.after));
     return {
       step: index + 2,
       label: labelOf(step),
-      transitions: transitionsOf(step, of),
-      shown: step.way.said.filter((what) => what !== 'processed').map((what) => ({ to: of, what })),
+      transitions: transitionsOf(step),
+      shown: step.way.said.filter((what) => what !== 'processed').map((what) => ({ to: CLIENT, what })),
       ...(lost.length > 0 && { note: `No longer so: ${lost.map(({ words }) => words).join(' ')}` }),
       ...(index === steps.length - 1 && { broken: [name] }),
     };
@@ -83,9 +60,9 @@ export function trialTrace(theorem: ProvedTheorem, { first, steps }: Trial, faul
       title: `A run that breaks ${name}, with the values at which its proof fails`,
       theorem: { name, statement },
       ...(fault !== undefined && { fault }),
-      ...(of === CLIENT && { story: storyWith(cast, all, name) }),
+      story: storyWith(cast, all, faultOf(name)),
       replay: {},
     },
-    steps: all,
+    steps: all.map((step) => retold(cast, step)),
   };
 }

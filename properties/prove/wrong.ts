@@ -2,7 +2,7 @@
  *  and the mutants of single machines. Not here: how a run from the start is found (runs.ts). @module */
 import { catalogue } from '../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
-import type { Trace } from '../../src/core/traces/trace.ts';
+import type { ToldTrace } from '../checker/trace.ts';
 import { definitionOf, expressionsOf } from '../../src/machine-formats/plain.ts';
 import { tableOf } from '../../src/machine-formats/table.ts';
 import type { Table } from '../../src/machine-formats/table.ts';
@@ -17,7 +17,7 @@ export interface WrongServer extends Proved {
   readonly name: string;
   readonly about: string;
   /** The shortest run in which it breaks a theorem; undefined when there is none within the bounds. */
-  runTo(theorem: string): Trace | undefined;
+  runTo(theorem: string): ToldTrace | undefined;
 }
 
 /** Finds a wrong server.

@@ -5,6 +5,7 @@ import type { Trace, TraceStep } from '../../src/core/traces/trace.ts';
 import type { History } from './arbitrary/history.ts';
 import { homesApart } from './world/homes-apart.ts';
 import { storyOfActs } from './story/acts.ts';
+import { withBroken } from './story/step-at-fault.ts';
 import { judge } from './theorem.ts';
 import type { Failure, Theorem } from './theorem.ts';
 import { allTheorems as theorems } from './theorems.ts';
@@ -46,7 +47,6 @@ export function replayRandom({ header }: Trace): readonly TraceStep[] {
   return stepsOf(theorem, { history: history as History, ...(core !== undefined && { core }) });
 }
 
-/** The last step breaks what is broken: a history is judged as a whole. */
 function stepsOf(theorem: Theorem | undefined, { history, core }: RandomReplay): readonly TraceStep[] {
   const makeCore = core === undefined ? undefined : coreNamed(core);
   const steps: TraceStep[] = [];
@@ -55,9 +55,9 @@ function stepsOf(theorem: Theorem | undefined, { history, core }: RandomReplay):
   } catch (error) {
     steps.push({ step: steps.length + 1, label: 'the core fails', transitions: [], shown: [{ to: 'log', what: String(error) }] });
   }
-  const last = steps.at(-1);
-  if (theorem === undefined || last === undefined || judge(theorem, history, makeCore).fault === undefined) return steps;
-  return [...steps.slice(0, -1), { ...last, broken: [theorem.name] }];
+  const fault = theorem && judge(theorem, history, makeCore).fault;
+  if (theorem === undefined || fault === undefined) return steps;
+  return withBroken(steps, theorem.name, storyOfActs(history, steps, fault));
 }
 
 /** The wrong core of this name; for `cluster`, ours with homes apart; for `intercepted`, with an extension.

@@ -16,6 +16,7 @@ import type { Trace, TraceHeader, TraceStep } from '../../src/core/traces/trace.
 import { serialize } from '../../src/core/xml/writer.ts';
 import { labelOf } from '../support/simulation-trace.ts';
 import { Narrator } from '../random/story/narrator.ts';
+import { withBroken } from '../random/story/step-at-fault.ts';
 import { quoted } from '../random/story/text.ts';
 import type { CoreWrapper } from './environment/server.ts';
 
@@ -23,7 +24,7 @@ export interface Recording {
   readonly wrapCore: CoreWrapper;
   /** Makes a story of the same steps, if it is told what the clients do and read. */
   readonly narrator: Narrator;
-  /** The trace so far. The failure is marked at the last step. */
+  /** The trace so far. The failure is marked at its story's step at fault. */
   readonly finish: (
     history: unknown,
     failure?: Required<Pick<TraceHeader, 'theorem' | 'fault'>> & Pick<TraceHeader, 'story'>,
@@ -59,8 +60,7 @@ export function startRecording(servers: number, inner: CoreWrapper = (core) => c
       replay: { servers, history, cores, restarts },
       ...(again !== undefined && { again }),
     };
-    const last = steps.at(-1);
-    if (failure === undefined || last === undefined) return { header, steps };
+    if (failure === undefined || steps.length === 0) return { header, steps };
     const { name, statement, spec = [] } = failure.theorem;
     return {
       header: {
@@ -70,7 +70,7 @@ export function startRecording(servers: number, inner: CoreWrapper = (core) => c
         fault: failure.fault,
         ...(failure.story && { story: failure.story }),
       },
-      steps: steps.with(last.step - 1, { ...last, broken: [name] }),
+      steps: withBroken(steps, name, failure.story),
     };
   };
   return { wrapCore, narrator: new Narrator(steps), finish };

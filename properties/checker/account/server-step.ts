@@ -9,6 +9,7 @@ import type {
   SessionDeliveryEvent,
 } from '../../../machines/account/delivery-events.ts';
 import { AccountDraft } from '../../../machines/account/draft.ts';
+import type { ObserverOf } from '../../../machines/account/host.ts';
 import type { MessageCopy, SessionRecord } from '../../../machines/account/records.ts';
 import { save } from '../../../machines/account/saved.ts';
 import { initialAccount } from '../../../machines/account/step.ts';
@@ -104,8 +105,13 @@ export const initialServerAccount: typeof initialAccount = (settings) => ({
 });
 
 /** The pure form of {@link ServerDraft.stepWithTurns}. */
-export function stepServerAccount(before: ServerState, event: ServerEvent): AccountStep<number> {
+export function stepServerAccount(
+  before: ServerState,
+  event: ServerEvent,
+  observerOf?: ObserverOf,
+): AccountStep<number> {
   const draft = new ServerDraft(before);
+  draft.observerOf = observerOf;
   const { account } = draft;
   const effects = draft.stepWithTurns(event);
   const state = { ...save(account), server: saveServerPart(draft, account, account.sessions) } as ServerState;

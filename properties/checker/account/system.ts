@@ -9,6 +9,7 @@ import { resetCounters } from './counters.ts';
 import { Host } from './host.ts';
 import type { Step } from './host.ts';
 import type { Statement, Verdict } from './judge.ts';
+import { MoveRecord } from './move-record.ts';
 import { optionsOf } from './options.ts';
 import type { Option } from './options.ts';
 import { renumber } from './renumber.ts';
@@ -81,9 +82,15 @@ export class AccountSystem implements System {
   moves(state: Uint8Array, visit: (move: Move) => void): void {
     const numbers = new Uint32Array(state.slice().buffer);
     const [world, account] = this.decode(state);
-    for (const option of optionsOf(this.#scope, world, account)) visit(this.#play(option, world, account, numbers));
-    if (world.stage === 'running' && 'T3 a crash' in this.#kind.statements)
-      visit(this.#play(['the server crashes and restarts', (host) => host.crash()], world, account, numbers));
+    for (const option of this.#optionsOf(world, account)) visit(this.#play(option, world, account, numbers));
+  }
+
+  did(before: Uint8Array, label: string): MoveRecord['transitions'] {
+    return this.#record(before, label).transitions;
+  }
+
+  begun(before: Uint8Array, label: string): MoveRecord['begun'] {
+    return this.#record(before, label).begun;
   }
 
   /** Each quiet state is judged by the move that leads to it. */
@@ -91,7 +98,28 @@ export class AccountSystem implements System {
     return [];
   }
 
-  #play([label, play]: Option, world: World, account: AccountState<number>, before: Uint32Array): Move {
+  *#optionsOf(world: World, account: AccountState<number>): Generator<Option> {
+    yield* optionsOf(this.#scope, world, account);
+    if (world.stage === 'running' && 'T3 a crash' in this.#kind.statements)
+      yield ['the server crashes and restarts', (host) => host.crash()];
+  }
+
+  #record(before: Uint8Array, label: string): MoveRecord {
+    const [world, account] = this.decode(before);
+    const record = new MoveRecord(account);
+    const option = this.#optionsOf(world, account).find(([each]) => each === label);
+    if (option) this.#play(option, world, account, undefined, record.watch(this.#step));
+    return record;
+  }
+
+  /** @param advance takes the events of the move itself */
+  #play(
+    [label, play]: Option,
+    world: World,
+    account: AccountState<number>,
+    before: Uint32Array | undefined,
+    advance: typeof stepAccount<number> = this.#step,
+  ): Move {
     const broken = new Set<Statement>();
     const verdict: Verdict = (statement, holds) => {
       if (!(statement in this.#kind.statements)) return;
@@ -100,7 +128,7 @@ export class AccountSystem implements System {
       else broken.add(statement);
     };
     const step: Step = (event) => {
-      const taken = this.#step(account, event);
+      const taken = advance(account, event);
       account = taken.isIdle && this.#scope.forgets === true ? this.#idle : taken.state;
       return taken;
     };
@@ -112,6 +140,7 @@ export class AccountSystem implements System {
       // What follows a fault would only show its consequences, and might not end.
       if (broken.size === 0 && host.world.stage !== 'over') {
         state = this.encode(...this.#reduce(host.world, account, this.#scope), before);
+        advance = this.#step;
         if (mayRepeat(world, host.world)) new Host(this.#scope, host.world, step, () => {}).settle();
       }
     } catch (error) {

@@ -164,6 +164,11 @@ export class Alone<F extends string, S extends string> implements System {
     return [this.#table.transition(this.#setting.machine, 'somebody', number, this.#eventOf(number, occurrence))];
   }
 
+  begun(before: Uint8Array): ReturnType<NonNullable<System['begun']>> {
+    if (numberIn(before) !== NOT_BEGUN) return [];
+    return [{ machine: this.#setting.machine, of: 'somebody', state: this.#table.state(0).value }];
+  }
+
   due(before: Uint8Array, label: string, about?: string): ReturnType<NonNullable<System['due']>> {
     const after = movesOf(this, before).find((move) => move.label === label)?.state ?? before;
     const wrong = this.#wrongTags(numberIn(after), this.#memoryIn(after)).find(({ statement }) => statement === about);

@@ -1,14 +1,9 @@
 /** The words for a run of an account, which is Juliet's. Its labels name her sessions, such as `phone` and `phone#2`.
  *  @module */
-import type { AccountSession } from '../../../machines/index.ts';
 import { addressOf, userOf } from '../../../src/core/traces/stanza-words.ts';
 import type { TraceStep } from '../../../src/core/traces/trace.ts';
-import type { AccountSystem } from '../account/system.ts';
-import { movesOf } from '../explore.ts';
 import { TIMER, list, reworded, wordsOfTimer } from './telling.ts';
 import type { Cast, Told, Wording } from './telling.ts';
-
-const MACHINES = ['session', 'presence', 'route'] as const;
 
 /** Later logins of a resource are the same client. */
 const clientOf = (session: string): string => `juliet@localhost/${session.replace(/#.*/, '')}`;
@@ -36,28 +31,9 @@ const readings: readonly Wording[] = [
   [/^the room's answer$/, "The room's answer"],
 ];
 
-/** Gives each step the moves of her sessions' machines, which the trace lacks. A step that breaks a statement has none,
- *  since the system keeps no state behind it. */
-export function withMachines(system: AccountSystem, steps: readonly TraceStep[]): TraceStep[] {
-  let state = system.initial;
-  return steps.map((step) => {
-    const before = system.decode(state)[1].sessions;
-    state = movesOf(system, state).find(({ label }) => label === step.label)?.state ?? system.over;
-    const machines = system.decode(state)[1].sessions.flatMap((after: AccountSession) =>
-      MACHINES.map((machine) => {
-        const from = before.find(({ session }) => session === after.session)?.state[machine].value;
-        return { machine, of: after.resource, from, to: after.state[machine].value };
-      }),
-    );
-    const begun = machines.flatMap(({ machine, of, from, to }) => (from ? [] : { machine, of, state: to }));
-    const moved = machines.filter(({ from, to }) => from && JSON.stringify(from) !== JSON.stringify(to));
-    const transitions = moved.map((each) => ({ ...each, event: { type: step.label }, effects: [], ignored: false }));
-    return { ...step, begun, transitions };
-  });
-}
-
-export function castOfAccount(steps: readonly TraceStep[]): Cast {
-  const logins = steps.flatMap(({ label }) => [...label.matchAll(/(\w+)(?:#\d+)? logs in/g)]);
+/** @param way the labels of the run's moves */
+export function castOfAccount(way: readonly string[]): Cast {
+  const logins = way.flatMap((label) => [...label.matchAll(/(\w+)(?:#\d+)? logs in/g)]);
   const resources = [...new Set(logins.map(([, resource = '']) => resource))];
   const nameOf = (session: string): string => (resources.length === 1 ? userOf : addressOf)(clientOf(session));
   const named = (text: string): string =>
@@ -93,5 +69,5 @@ export function castOfAccount(steps: readonly TraceStep[]): Cast {
       unseen: outputs.filter((_, index) => sent[index] === null).map(named),
     };
   }
-  return { clients: new Map(resources.map((resource) => [clientOf(resource), [resource]])), tell };
+  return { clients: new Map(resources.map((resource) => [resource, clientOf(resource)])), named, tell };
 }

@@ -59,9 +59,10 @@ const deeds: readonly Wording[] = [
   [/^ping (\d)$/, 'room $1 is pinged'],
 ];
 
-export function castOfComposed(scope: Scope, steps: readonly TraceStep[]): Cast {
+/** @param way the labels of the run's moves */
+export function castOfComposed(scope: Scope, way: readonly string[]): Cast {
   const all = Array.from({ length: scope.users * scope.resourcesPerUser }, (_, each) => nameOf(scope, each));
-  const names = all.filter((name) => steps.some(({ label }) => label.match(RESOURCE)?.includes(name)));
+  const names = all.filter((name) => way.some((label) => label.match(RESOURCE)?.includes(name)));
   const isAlone = (name: string): boolean => names.filter((other) => other[0] === name[0]).length <= 1;
   const named = (text: string): string =>
     text.replace(RESOURCE, (name) => (isAlone(name) ? userOf : addressOf)(clientOf(name)));
@@ -79,5 +80,5 @@ export function castOfComposed(scope: Scope, steps: readonly TraceStep[]): Cast 
     const peer = USERS[(USERS.indexOf(clientOf(actor).replace(/@.*/, '')) + 1) % scope.users];
     return { by: clientOf(actor), does: named(reworded(act, acts)).replace('PEER', userOf(`${peer}@`)), ...outputs };
   }
-  return { clients: new Map(names.map((name) => [clientOf(name), [name]])), tell };
+  return { clients: new Map(names.map((name) => [name, clientOf(name)])), named, tell };
 }

@@ -1,4 +1,5 @@
-/** What the three kinds of runs with users share when they are told as a story. @module */
+/** Tells a run of the explorer or of a proof as the properties tell theirs: who does what, and what each client reads.
+ *  Not here: the words of each system (composed.ts, account.ts, alone.ts). @module */
 import type { Story } from '../../../src/core/traces/story.ts';
 import type { TraceStep } from '../../../src/core/traces/trace.ts';
 import { Narrator } from '../../random/story/narrator.ts';
@@ -15,8 +16,14 @@ export interface Told {
 }
 
 export interface Cast {
-  /** By full JID, the names under which the trace has that client's machines. */
-  readonly clients: ReadonlyMap<string, readonly string[]>;
+  /** The full JID of each client, by the system's name for it. */
+  readonly clients: ReadonlyMap<string, string>;
+  /** The machines that the story shows, where they are not session, presence and route. */
+  readonly machines?: readonly string[];
+  /** The label of step 0, where it is not that nobody is logged in. */
+  readonly situation?: string;
+  /** Puts the story's names in the place of the system's. */
+  named(text: string): string;
   tell(step: TraceStep): Told;
 }
 
@@ -69,28 +76,47 @@ const faults: Readonly<Record<string, string>> = {
   T17: 'The route closes while the client believes that it is in the room.',
 };
 
-/** @param broken the name of the statement that the last step breaks */
-export function storyWith({ clients, tell }: Cast, steps: readonly TraceStep[], broken: string): Story {
+/** A step in the words and with the names of its story. */
+export function retold({ clients, named, tell }: Cast, step: TraceStep): TraceStep {
+  const { does, by } = tell(step);
+  const [actor] = [...clients].find(([, client]) => client === by) ?? [];
+  const owned = <T extends { readonly of: string }>(each: T): T => ({
+    ...each,
+    of: each.of.replace(/^\S+/, (name) => clients.get(name) ?? name),
+  });
+  const { label, transitions, shown, begun, queues } = step;
+  return {
+    ...step,
+    label: capital(actor === undefined ? does : `${named(actor)} ${does}`),
+    // A system that doesn't know its machines' events has the step's label in their place.
+    transitions: transitions.map((each) =>
+      owned(each.event.type === label ? { ...each, event: { type: does } } : each),
+    ),
+    shown: shown.map(({ to, what }) => ({ to: clients.get(to) ?? to, what: named(what) })),
+    ...(begun && { begun: begun.map(owned) }),
+    ...(queues && { queues: queues.map(({ name, items }) => ({ name: named(name), items: items.map(named) })) }),
+  };
+}
+
+/** What is wrong at the end of a run that breaks the statement of this name. */
+export const faultOf = (broken: string): string =>
+  faults[broken] ?? faults[broken.split(' ')[0] ?? ''] ?? `That breaks ${broken}.`;
+
+/** @param steps in the system's own words
+ *  @param fault what is wrong with the last one, in sentences */
+export function storyWith(cast: Cast, steps: readonly TraceStep[], fault: string): Story {
   const past: TraceStep[] = [];
-  const narrator = new Narrator(past);
-  const told = steps.map(tell);
-  for (const [client, names] of clients) for (const name of names) narrator.meet(client, [], name);
-  for (const [index, { does, by, read }] of told.entries()) {
+  const narrator = new Narrator(past, cast.machines);
+  for (const client of cast.clients.values()) narrator.meet(client);
+  for (const step of steps) {
+    const { does, by, read } = cast.tell(step);
     narrator.begin(by === undefined ? capital(does) : does, by);
-    const step = steps[index] as TraceStep;
-    // The explorer has a step's label in the place of its events.
-    const transitions = step.transitions.map((each) =>
-      each.event.type === step.label ? { ...each, event: { type: does } } : each,
-    );
-    past.push({ ...step, transitions });
+    past.push(retold(cast, step));
     for (const [client, text] of read) narrator.read(client, '', text);
     narrator.rest();
   }
-  const { unseen = [] } = told.at(-1) ?? {};
-  const fault = faults[broken] ?? faults[broken.split(' ')[0] ?? ''];
-  const sentences = [
-    ...(unseen.length > 0 ? [`${capital(list.format(unseen))}.`] : []),
-    fault ?? `That breaks ${broken}.`,
-  ];
-  return narrator.finish({ situation: () => 'Nobody is logged in', ending: { sentence: () => sentences.join(' ') } });
+  const { unseen = [] } = steps.map(cast.tell).at(-1) ?? {};
+  const ending = unseen.length > 0 ? `${capital(list.format(unseen))}. ${fault}` : fault;
+  const { situation = 'Nobody is logged in' } = cast;
+  return narrator.finish({ situation: () => situation, ending: { sentence: () => ending } });
 }

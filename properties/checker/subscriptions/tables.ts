@@ -41,7 +41,7 @@ export class Tables implements System {
 
   did([number = 0]: Uint8Array, label: string): readonly Transition[] {
     const event = events.find(([direction, stanza]) => `${direction} ${stanza}` === label)?.[2];
-    return event === undefined ? [] : [this.#table.transition('subscription', 'a contact', number, event)];
+    return event === undefined ? [] : [this.#table.transition('subscription', 'somebody', number, event)];
   }
 
   due([number = 0]: Uint8Array, label: string): { readonly statement: string; readonly words: string } | undefined {

@@ -42,7 +42,7 @@ function perform(job: ScopeJob): ScopeResult {
     hints: system.hints?.() ?? [],
     lost: lostWitnesses(job.check, job.scope, witnessesOf(system)),
     witnessed: system instanceof AccountSystem ? [...system.witnesses.keys()] : Object.keys(check.statements),
-    failure: first && `${job.check}: ${job.scope}\nFAILED  ${reportOf(check, job.scope, first, job.traces, system)}`,
+    failure: first && `${job.check}: ${job.scope}\nFAILED  ${reportOf(check, job.scope, first, job.traces)}`,
     cases: system instanceof AccountSystem ? casesOf(system) : undefined,
   };
 }

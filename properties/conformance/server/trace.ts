@@ -6,6 +6,7 @@ import type { Trace, TraceHeader } from '../../../src/core/traces/trace.ts';
 import { labelsOf } from '../../random/arbitrary/history.ts';
 import type { History } from '../../random/arbitrary/history.ts';
 import { storyOfActs } from '../../random/story/acts.ts';
+import { withBroken } from '../../random/story/step-at-fault.ts';
 import type { Run } from '../../random/world/run.ts';
 
 interface Found {
@@ -27,8 +28,8 @@ export function traceOf(
     label,
     transitions: [],
     shown: run?.steps[index] ?? [],
-    ...(index === labels.length - 1 && { broken: [name] }),
   }));
+  const story = storyOfActs(history, steps, fault);
   return {
     header: {
       waystate: 'trace',
@@ -37,9 +38,9 @@ export function traceOf(
       title: `A history in which ${server} breaks: ${name}`,
       theorem: { name, statement, formula, spec },
       fault,
-      story: storyOfActs(history, steps, fault),
+      story,
       replay: { history },
     },
-    steps,
+    steps: withBroken(steps, name, story),
   };
 }

@@ -126,5 +126,6 @@ export function endingOf({ kind, subject: { to, taker, ...rest }, actual }: Owed
     sentence: (name) => sentence({ ...rest, who: name(about), actual }),
     about: taker ?? about,
     missed: missed?.({ ...rest, who: bareOf(about), actual }),
+    ...(rest.id === undefined ? { isOfPresence: true } : { messages: [rest.id] }),
   };
 }

@@ -10,5 +10,6 @@ const places = ['^', '(?:again by|passes by|is for|stream of) ', ' from \\S+ to 
 /** @param clients the client of each session, where judges call it by another name */
 export function endingOfFault(fault: string, clients?: ReadonlyMap<string, string>): Ending {
   const [owed] = places.flatMap((place) => place.exec(fault)?.[1] ?? []);
-  return { sentence: () => fault, about: owed && (clients?.get(owed) ?? owed) };
+  const messages = fault.match(/\bm\d+(\.\d+)*\b|(?<=\bmessage )\d+\b/g) ?? [];
+  return { sentence: () => fault, about: owed && (clients?.get(owed) ?? owed), messages };
 }

@@ -4,8 +4,10 @@ import { addressOf, elementOf, meaningOf, userOf } from '../../../src/core/trace
 import type { Story, StoryMachines, StoryStep } from '../../../src/core/traces/story.ts';
 import type { TraceStep } from '../../../src/core/traces/trace.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
+import { stepAtFault } from './step-at-fault.ts';
+import type { Subject } from './step-at-fault.ts';
 
-const SHOWN_MACHINES = ['session', 'presence', 'route'];
+const RESOURCE_MACHINES = ['session', 'presence', 'route'];
 /** In characters. The trace has each stanza whole. */
 const LONGEST = { text: 60, xml: 1_000 };
 
@@ -22,7 +24,7 @@ interface Action {
 }
 
 /** How a story ends. Clients are given by the full JIDs under which the narrator knows them. */
-export interface Ending {
+export interface Ending extends Subject {
   /** @param nameOf what the story calls a client, or a user */
   readonly sentence: (nameOf: (jid: string) => string) => string;
   /** Who was owed something: a client, or a user. */
@@ -41,6 +43,7 @@ export interface Telling {
 
 export class Narrator {
   readonly #steps: readonly TraceStep[];
+  readonly #machines: readonly string[];
   readonly #traits = new Map<string, readonly string[]>();
   /** The client of each full JID that a server has bound, and the last such JID of each client. */
   readonly #owners = new Map<string, string>();
@@ -48,9 +51,11 @@ export class Narrator {
   readonly #actions: Action[] = [{ does: '', by: undefined, round: -1, after: 0, read: [] }];
   #round = 0;
 
-  /** @param steps those of the trace, a list that grows while the history is played */
-  constructor(steps: readonly TraceStep[]) {
+  /** @param steps those of the trace, a list that grows while the history is played
+   *  @param machines those whose states the story shows */
+  constructor(steps: readonly TraceStep[], machines: readonly string[] = RESOURCE_MACHINES) {
     this.#steps = steps;
+    this.#machines = machines;
   }
 
   /** A client has logged in.
@@ -91,7 +96,8 @@ export class Narrator {
       const until = actions[index + 1]?.after ?? this.#steps.length;
       const machines = [...states].flatMap(([client, own]) => {
         const moves = this.#movesOf(client, this.#steps.slice(after, until), own);
-        return moves === undefined ? [] : { of: nameOf(client), states: inOrder(own), moves: index === 0 ? [] : moves };
+        if (moves === undefined) return [];
+        return { of: nameOf(client), states: inOrder(own, this.#machines), moves: index === 0 ? [] : moves };
       });
       const label = by === undefined ? does : `${nameOf(by)} ${does}`;
       return {
@@ -104,20 +110,28 @@ export class Narrator {
       };
     });
     const about = ending.about && clientAt(this.#owners.get(ending.about) ?? ending.about, states);
+    const acted = this.#steps.slice(steps[0]?.until);
+    const faultStep = stepAtFault(acted, ending, ({ of }) => about !== undefined && this.#clientOf(of) === about);
     return {
       clients: cast.map((jid) => ({ name: nameOf(jid), jid, traits: this.#traits.get(jid) ?? [] })),
       steps,
       ending: ending.sentence(nameOf),
       ...(about !== undefined && { about: nameOf(about) }),
       ...(about !== undefined && ending.missed !== undefined && { missed: ending.missed }),
+      ...(faultStep !== undefined && { faultStep }),
     };
+  }
+
+  /** @param of the owner of a machine, which may name a room or a contact behind the JID */
+  #clientOf(of: string): string | undefined {
+    return this.#owners.get(of) ?? this.#owners.get(of.replace(/ .*/s, ''));
   }
 
   /** The moves of all machines of a client's resource, since a visit may be what moves its route.
    *  @param states is brought up to date
    *  @returns undefined if none has moved or begun */
   #movesOf(client: string, steps: readonly TraceStep[], states: Record<string, string>) {
-    const isOwn = ({ of }: { readonly of: string }): boolean => this.#owners.get(of.replace(/ .*/s, '')) === client;
+    const isOwn = ({ of }: { readonly of: string }): boolean => this.#clientOf(of) === client;
     const moves: StoryMachines['moves'][number][] = [];
     let hasBegun = false;
     for (const { transitions, begun = [] } of steps) {
@@ -125,13 +139,16 @@ export class Narrator {
       const hasRoute = transitions.some((each) => each.machine === 'route' && isOwn(each));
       const own = transitions.filter((each) => isOwn(each) || (hasRoute && each.machine === 'stream'));
       for (const { machine, event, effects, ignored, ...move } of own) {
-        if (ignored) continue;
         const [from, to] = [pathOf(move.from), pathOf(move.to)];
+        // An ignored event is no move, but it may be all that tells the state of a machine.
+        if (ignored && this.#machines.includes(machine) && !(machine in states))
+          [states[machine], hasBegun] = [to, true];
+        if (ignored) continue;
         moves.push({ machine, event: { type: event.type }, from, to, effects: effects.map(({ type }) => ({ type })) });
-        if (SHOWN_MACHINES.includes(machine)) states[machine] = to;
+        if (this.#machines.includes(machine)) states[machine] = to;
       }
       for (const { machine, state } of begun.filter(isOwn)) {
-        if (SHOWN_MACHINES.includes(machine)) states[machine] = pathOf(state);
+        if (this.#machines.includes(machine)) states[machine] = pathOf(state);
         hasBegun = true;
       }
     }
@@ -156,8 +173,8 @@ const pathOf = (state: unknown): string =>
         .join(' & ')
     : String(state);
 
-const inOrder = (states: Readonly<Record<string, string>>): StoryMachines['states'] =>
-  Object.fromEntries(SHOWN_MACHINES.flatMap((name) => (name in states ? [[name, states[name] as string]] : [])));
+const inOrder = (states: Readonly<Record<string, string>>, machines: readonly string[]): StoryMachines['states'] =>
+  Object.fromEntries(machines.flatMap((name) => (name in states ? [[name, states[name] as string]] : [])));
 
 /** What a stanza means, with the id of a message, by which judges name it. */
 function textOf(xml: string, reader: string): string {

@@ -54,8 +54,8 @@ function linesOf({ clients, steps, ending, about }: Story): Line[] {
       rank: ranks[isNamed ? 'ofMessage' : name === about ? 'ofClient' : 'other'],
     };
   };
-  const cast = clients.map(({ name, jid, traits }) =>
-    detail(name, ` is ${jid}${traits.length > 0 ? ` (${traits.join(', ')})` : ''}`),
+  const cast = clients.flatMap(({ name, jid, traits }) =>
+    name === jid ? [] : detail(name, ` is ${jid}${traits.length > 0 ? ` (${traits.join(', ')})` : ''}`),
   );
   return steps.flatMap(({ label, isRacing, machines, read }, index) => [
     { text: `${String(index).padStart(3)}  ${label}${isRacing ? ' (at once)' : ''}`, rank: ranks.action },

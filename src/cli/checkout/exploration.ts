@@ -3,9 +3,9 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Check, CheckScope } from '../../../properties/checker/check.ts';
 import { explore } from '../../../properties/checker/explore.ts';
-import { runText, withStory } from '../../../properties/checker/story/story.ts';
-import { dueIn, traceOf } from '../../../properties/checker/trace.ts';
+import { traceOf } from '../../../properties/checker/trace.ts';
 import { checks } from '../../../properties/checker/checks.ts';
+import { storyText } from '../../../properties/random/story/text.ts';
 import { encodeTrace } from '../../core/traces/trace.ts';
 import type { Progress } from '../../inspector/data/checkout.ts';
 
@@ -47,9 +47,9 @@ export async function exploreStage(
     const system = scope.system();
     const { broken, isComplete, states } = explore(system, { until: 'anything', limit: limitOf(scope) });
     for (const [name, way] of broken) {
-      const run = withStory(traceOf(check, scope.name, way, { broken: name }));
-      const reason = run.header.story?.ending ?? `${check.statements[name] ?? name}${dueIn(system, way, name)}`;
-      const refutation = { statement: `${name} (${check.name})`, reason, steps: runText(run), trace: encodeTrace(run) };
+      const run = traceOf(check, scope.name, way, { broken: name });
+      const [reason, steps] = [run.header.story.ending, storyText(run.header.story)];
+      const refutation = { statement: `${name} (${check.name})`, reason, steps, trace: encodeTrace(run) };
       return { scopes, hints, refutation };
     }
     if (!isComplete) throw new Error(`"${check.name}" has no end after ${states} states. Try npm run explore.`);

@@ -13,6 +13,8 @@ export interface Story {
   readonly about?: string;
   /** What that client should have read and has not, in words. */
   readonly missed?: string;
+  /** The number of the trace's step at fault. Without it, the fault is in the story's last step. */
+  readonly faultStep?: number;
 }
 
 /** A client of a story. Its sessions follow each other under one name. */

@@ -116,7 +116,7 @@ export function encodeTrace({ header, steps }: Trace): string {
   return [header, ...steps].map(encodeLine).join('');
 }
 
-/** Reads a whole trace. Fields that it doesn't know are kept, and mean nothing to it.
+/** Reads a whole trace. Blank lines are skipped. Fields that it doesn't know are kept, and mean nothing to it.
  *  @throws TraceError for another version, and for the first line that is malformed, with its number
  *  @example
  *  const { header, steps } = decodeTrace('{"waystate":"trace","version":1,"kind":"session","title":"Juliet logs in","replay":{}}\n');
@@ -130,7 +130,9 @@ export function decodeTrace(text: string): Trace {
     throw new TraceError(`line 1: the version is ${JSON.stringify(header['version']) ?? 'missing'}; this build reads version ${TRACE_VERSION}`);
   }
   check(header, headerFields, 1);
-  return { header: header as unknown as TraceHeader, steps: Array.from(lines, (line, at) => stepIn(line, at + 1)) };
+  const filled = lines.map((line, at) => ({ line, number: at + 2 })).filter(({ line }) => line.trim() !== '');
+  const steps = Array.from(filled, ({ line, number }, at) => stepIn(line, number, at + 1));
+  return { header: header as unknown as TraceHeader, steps };
 }
 
 /** One line at a time, so that a text of very many malformed lines is refused at the first. */
@@ -143,10 +145,11 @@ function* linesOf(text: string): Generator<string, undefined> {
   }
 }
 
-function stepIn(line: string, number: number): TraceStep {
-  const step = objectIn(line, number + 1);
-  check(step, stepFields, number + 1);
-  if (step['step'] !== number) throw new TraceError(`line ${number + 1}: expected step ${number}, but found step ${String(step['step'])}`);
+function stepIn(line: string, number: number, expected: number): TraceStep {
+  const step = objectIn(line, number);
+  check(step, stepFields, number);
+  if (step['step'] !== expected)
+    throw new TraceError(`line ${number}: expected step ${expected}, but found step ${String(step['step'])}`);
   return step as unknown as TraceStep;
 }
 

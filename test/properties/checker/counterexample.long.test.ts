@@ -87,8 +87,12 @@ describe('counterexamples', () => {
 
   test('a machine alone tells what it did, and what it had to do', () => {
     const { header, steps } = counterexampleOf({ mutant: 'route: open on drain.begun #2: double closeRoute', check: 'route alone', scope: 'route, any order of events', statement: 'T2.c drain' });
-    expect(header.fault).toBe('A wrong machine: route: open on drain.begun #2: double closeRoute. What must be ordered: closeRoute.');
-    expect(steps[1]?.transitions).toEqual([{ machine: 'route', of: 'somebody', event: { type: 'drain.begun' }, from: 'open', to: 'closed', effects: [{ type: 'closeRoute' }, { type: 'closeRoute' }], ignored: false }]);
+    expect(header.fault).toBe('A wrong machine: route: open on drain.begun #2: double closeRoute.');
+    expect(header.story.ending).toContain('What must be ordered: closeRoute.');
+    expect(steps[1]?.transitions).toEqual([{
+      machine: 'route', of: 'juliet@localhost/phone', event: { type: 'drain.begun' }, from: 'open', to: 'closed',
+      effects: [{ type: 'closeRoute' }, { type: 'closeRoute' }], ignored: false,
+    }]);
   });
 
   test('what a table shows by itself is said in words (T12)', () => {

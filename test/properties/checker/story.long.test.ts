@@ -1,19 +1,22 @@
 /** The explorer's runs as stories. @module */
 import { expect, test } from 'vitest';
-import { accountChecks } from '../../../properties/checker/account/check.ts';
+import { stepAccount } from '../../../machines/index.ts';
+import { exactHost } from '../../../properties/checker/account/check.ts';
+import { accountScopes } from '../../../properties/checker/account/scopes.ts';
+import { AccountSystem } from '../../../properties/checker/account/system.ts';
 import { checks } from '../../../properties/checker/checks.ts';
-import { counterexampleOfControl } from '../../../properties/checker/counterexample.ts';
+import { counterexampleOf, counterexampleOfControl } from '../../../properties/checker/counterexample.ts';
 import { movesOf } from '../../../properties/checker/explore.ts';
-import { composedCheck } from '../../../properties/checker/scopes.ts';
-import { runText, withStory } from '../../../properties/checker/story/story.ts';
+import type { Move } from '../../../properties/checker/explore.ts';
 import { replayExplorer, traceOf } from '../../../properties/checker/trace.ts';
+import { storyText } from '../../../properties/random/story/text.ts';
 import { Random } from '../../../properties/random/world/random.ts';
 import { decodeTrace, encodeTrace } from '../../../src/core/traces/trace.ts';
 
 test('a run of the joined machines says who does what, what she reads, and what is wrong', () => {
-  const trace = withStory(counterexampleOfControl('no-drain'));
+  const trace = counterexampleOfControl('no-drain');
   expect(
-    runText(trace)
+    storyText(trace.header.story)
       .split('\n')
       .map((line) => line.trim()),
   ).toEqual([
@@ -30,13 +33,39 @@ test('a run of the joined machines says who does what, what she reads, and what 
   expect([...replayExplorer(decodeTrace(encodeTrace(trace)))]).toEqual(trace.steps);
 });
 
-test('a run of one machine has no users, and keeps its labels', () => {
-  const check = checks.find(({ name }) => name === 'route alone')!;
-  const trace = withStory(traceOf(check, check.scopes[0]!.name, ['the machine begins'], { broken: 'T2.c drain' }));
-  expect([trace.header.story, runText(trace)]).toEqual([undefined, expect.stringContaining('1  the machine begins')]);
+test('a run of one machine is Juliet’s, and says what her machine orders and must order', () => {
+  const mutant = 'route: open on drain.begun #2: double closeRoute';
+  const scope = 'route, any order of events';
+  const { header } = counterexampleOf({ mutant, check: 'route alone', scope, statement: 'T2.c drain' });
+  expect(storyText(header.story).split(/\n */)).toEqual([
+    '  0  Only the route machine of Juliet runs',
+    'Juliet is juliet@localhost/phone',
+    '1  The machine begins',
+    'Juliet: route open',
+    '2  The session ends',
+    'Juliet: route open → closed',
+    '✗  Juliet’s route machine orders closeRoute and closeRoute. What must be ordered: closeRoute.',
+  ]);
 });
 
-test.for([composedCheck, ...accountChecks])("no story of $name has the explorer's own words", (check) => {
+test('the step of an account that breaks a statement has the moves of its machines', () => {
+  const scope = accountScopes.find(({ logins }) => logins[0]?.comes === 'first')!;
+  // This account answers any event but a login by closing the route.
+  const step: typeof stepAccount = (state, event, observerOf) => {
+    const { session } = state.sessions[0] ?? {};
+    const taken = stepAccount(state, session ? { type: 'stream.lost', session } : event, observerOf);
+    return { ...taken, ignored: true };
+  };
+  const system = new AccountSystem(scope, exactHost, { step });
+  const [{ label, broken }] = movesOf(system, system.initial) as [Move];
+  expect(broken).not.toEqual([]);
+  expect(system.did(system.initial, label)).toContainEqual(
+    expect.objectContaining({ machine: 'route', from: 'open', to: 'closed', effects: [{ type: 'closeRoute' }] }),
+  );
+  expect(system.begun(system.initial, label).map(({ state }) => state)).toEqual(['ended', 'ended', 'closed']);
+});
+
+test.for(checks)("no story of $name has the explorer's own words", (check) => {
   const random = new Random(1);
   for (const scope of check.scopes.filter(({ run }) => run === 'test')) {
     const [system, way] = [scope.system(), [] as string[]];
@@ -45,9 +74,12 @@ test.for([composedCheck, ...accountChecks])("no story of $name has the explorer'
       way.push(label);
       moves = movesOf(system, state);
     }
-    const { steps = [], ending } = withStory(traceOf(check, scope.name, way, { broken: 'T2.a' })).header.story ?? {};
+    const trace = traceOf(check, scope.name, way, { broken: 'T2.a' });
+    const { steps, ending } = trace.header.story;
     const words = [ending, ...steps.flatMap(({ label, read }) => [label, ...read.map(({ text }) => text)])];
     expect(steps).toHaveLength(way.length + 1);
-    expect(words.join('\n')).not.toMatch(/\b[ab]\d\b|xstate|timer "|comes:|<\/|presence\.\w|\bself\b|#\d|undefined/);
+    expect([...words, JSON.stringify(trace.steps)].join('\n')).not.toMatch(/\b([ab]\d|u|v|somebody)\b/);
+    if (check.machines.length !== 1)
+      expect(words.join('\n')).not.toMatch(/xstate|timer "|comes:|<\/|presence\.\w|\bself\b|#\d|undefined/);
   }
 });

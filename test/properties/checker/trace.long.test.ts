@@ -28,6 +28,10 @@ const noDrain = refutationOf(controlNamed('no-drain'));
 const replayed = (trace: Trace): TraceStep[] => [...replayExplorer(trace)];
 const withReplay = (replay: Trace['header']['replay']): Trace => ({ ...noDrain, header: { ...noDrain.header, replay } });
 
+/** The steps with `J` in the place of Juliet's full JID. */
+const shortened = (steps: readonly TraceStep[]): TraceStep[] =>
+  JSON.parse(JSON.stringify(steps).replaceAll('juliet@localhost/phone', 'J'));
+
 /** The innermost name of a state. */
 const nameOf = (value: unknown): string => pathOf(value).split('.').at(-1) ?? '';
 
@@ -44,29 +48,38 @@ describe('the shortest way of a negative control', () => {
   });
 
   test('tells what the machines did, and what came out for whom', () => {
-    const lines = noDrain.steps.map(({ label, transitions, shown, broken }) => [
+    const lines = shortened(noDrain.steps).map(({ label, transitions, shown, broken }) => [
       label, ...transitions.map(({ machine, of, from, to }) => `${machine} of ${of}: ${nameOf(from)} → ${nameOf(to)}`), ...shown.map(({ to, what }) => `${what} > ${to}`), ...broken ?? [],
     ]);
     expect(lines).toEqual([
-      ['a1 connects'],
-      ['a1: join 1', 'directed-presence of a1 room 1: untold → told', 'visit of a1 room 1: none → asked', 'route of a1: open → open', 'told available 1 > room 1'],
+      ['Juliet logs in'],
       [
-        'a1: </stream>', 'stream of a1: bound → closed', 'session of a1: connected → ended', 'presence of a1: connected → ended', 'directed-presence of a1 room 1: told → untold',
-        'visit of a1 room 1: asked → leaving', 'route of a1: open → closed', 'told unavailable 1 > room 1', 'close > a1', 'T2.c',
+        'Juliet joins room 1', 'directed-presence of J room 1: untold → told', 'visit of J room 1: none → asked',
+        'route of J: open → open', 'told available 1 > room 1',
+      ],
+      [
+        'Juliet closes the stream', 'stream of J: bound → closed', 'session of J: connected → ended',
+        'presence of J: connected → ended', 'directed-presence of J room 1: told → untold',
+        'visit of J room 1: asked → leaving', 'route of J: open → closed', 'told unavailable 1 > room 1', 'close > J',
+        'T2.c',
       ],
     ]);
   });
 
   test('tells which machines begin, and what waits where, until it changes', () => {
-    expect(noDrain.steps.map(({ begun, queues }) => [begun?.map(({ machine, of, state }) => `${machine} of ${of}: ${nameOf(state)}`) ?? [], queues])).toEqual([
-      [['stream of a1: bound', 'session of a1: connected', 'presence of a1: connected', 'directed-presence of a1 room 1: untold', 'visit of a1 room 1: none', 'route of a1: open'], undefined],
-      [[], [{ name: 'server → remote server', items: ['a1\'s join to room 1'] }]],
-      [[], [{ name: 'server → remote server', items: ['a1\'s join to room 1', 'a1\'s unavailable to room 1'] }]],
+    const [join, name] = ['Juliet\'s join to room 1', 'Juliet → server'];
+    expect(shortened(noDrain.steps).map(({ begun, queues }) =>
+      [begun?.map(({ machine, of, state }) => `${machine} of ${of}: ${nameOf(state)}`) ?? [], queues])).toEqual([
+      [['stream of J: bound', 'session of J: connected', 'presence of J: connected',
+        'directed-presence of J room 1: untold', 'visit of J room 1: none', 'route of J: open'], undefined],
+      [[], [{ name: 'server → remote server', items: [join] }]],
+      [[], [{ name: 'server → remote server', items: [join, 'Juliet\'s unavailable to room 1'] }]],
     ]);
     const noRoute = refutationOf(controlNamed('openfire-route-on-initial-presence'));
     expect(noRoute.steps.flatMap(({ begun = [] }) => begun.map(({ machine }) => machine))).not.toContain('route');
     const queued = replayed(withReplay({ check: composedCheck.name, scope: 'a room that is left, with client queues', way: ['a1 connects', 'server takes a1\'s bind', 'a1: available'] }));
-    expect(queued.map(({ queues }) => queues)).toEqual([[{ name: 'a1 → server', items: ['bind'] }], [], [{ name: 'a1 → server', items: ['available'] }]]);
+    expect(queued.map(({ queues }) => queues))
+      .toEqual([[{ name, items: ['bind'] }], [], [{ name, items: ['available'] }]]);
   });
 
   test('is no longer broken on the right machines', () => {
@@ -92,7 +105,7 @@ describe('every other check', () => {
       state = next ?? state;
     }
     const trace = traceOf(check, scope.name, way, { broken: Object.keys(check.statements)[0] ?? '' });
-    expect(trace.steps.map(({ label }) => label)).toEqual(way);
+    expect([trace.header.replay['way'], trace.steps.length]).toEqual([way, way.length]);
     expect([...replayers.explorer?.(decodeTrace(encodeTrace(trace))) ?? []]).toEqual(trace.steps);
   });
 });

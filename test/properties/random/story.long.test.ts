@@ -12,8 +12,10 @@ import { endingOfAssertion } from '../../../properties/guarantees/story.ts';
 import { checkServer, serverTheorems } from '../../../properties/conformance/server/check.ts';
 import { endingOfFault } from '../../../properties/random/story/fault.ts';
 import { Narrator } from '../../../properties/random/story/narrator.ts';
+import { withBroken } from '../../../properties/random/story/step-at-fault.ts';
 import { storyText } from '../../../properties/random/story/text.ts';
 import { decodeTrace } from '../../../src/core/traces/trace.ts';
+import type { TraceStep } from '../../../src/core/traces/trace.ts';
 
 const [JULIET, ROMEO] = ['juliet@verona.test/phone', 'romeo@verona.test/desk'];
 
@@ -109,6 +111,20 @@ test('a server that is checked from outside has a story without states', async (
   expect(failure?.story).toMatch(/not known[^]* 3 {2}Nurse\/a writes a chat message to Romeo\/a\n/);
   expect(header.story).toMatchObject({ ending: failure?.fault, about: 'Romeo/a' });
   expect(header.story?.steps.flatMap(({ machines }) => machines)).toEqual([]);
+});
+
+test.for(['message 1 is lost', 'message m1 (chat) comes twice'])('the step at fault of “%s” is its last', (fault) => {
+  const id = fault.split(' ')[1];
+  const message = `<message to="${JULIET}" id="${id}"/>`;
+  const outputs = [message, message, `<message id="a"><forwarded>${message}</forwarded></message>`, '<r/>'];
+  const steps: TraceStep[] = [];
+  const narrator = new Narrator(steps);
+  for (const what of outputs) {
+    narrator.begin('Time passes');
+    steps.push({ step: steps.length + 1, label: '', transitions: [], shown: [{ to: JULIET, what }] });
+  }
+  const story = narrator.finish({ situation: String, ending: endingOfFault(fault) });
+  expect(withBroken(steps, 'T3', story).map(({ broken }) => broken)).toEqual([undefined, ['T3'], undefined, undefined]);
 });
 
 test('a bystander is no step, and what others read behind its action is kept', () => {

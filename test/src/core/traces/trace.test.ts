@@ -77,7 +77,7 @@ describe('trace: what is no trace is refused with its line', () => {
     ['a formula that is no text', changed({ theorem: { name: 'x', statement: 'y', formula: 1 } }), 'line 1: theorem must be an object with name and statement'],
     ['a replay that is a list', changed({ replay: [] }), 'line 1: replay must be an object'],
     ['half a line at the end', `${first}\n${second}\n${third.slice(0, 30)}`, 'line 3: this is not JSON'],
-    ['an empty line', `${first}\n\n${third}\n`, 'line 2: this is not JSON'],
+    ['an empty line in place of a step', `${first}\n\n${third}\n`, 'line 3: expected step 1, but found step 2'],
     ['a step that is missing', `${first}\n${third}\n`, 'line 2: expected step 1, but found step 2'],
     ['a step without number', changedStep({ step: 'two' }), 'line 3: step must be a whole number'],
     ['a time in words', changedStep({ at: 'noon' }), 'line 3: at must be a number'],
@@ -90,6 +90,12 @@ describe('trace: what is no trace is refused with its line', () => {
   ])('%s, by the page in the same words', async (_what, text, message) => {
     expect(() => decodeTrace(text)).toThrow(new TraceError(message));
     await expect(timelineOf(streamed(text))).rejects.toThrow(new Error(message));
+  });
+
+  test.each(['\n', '\r\n', ' \t\n\n'])('blank lines are skipped, by the page too: %j', async (blank) => {
+    const text = `${first}\n${second}\n${blank}${third}\n${blank}`;
+    expect(decodeTrace(text)).toEqual(example);
+    expect((await timelineOf(streamed(text))).text).toBe(encodeTrace(example));
   });
 
   test('a field that is not known is kept, and means nothing', () => {

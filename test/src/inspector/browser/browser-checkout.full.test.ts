@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import type { Locator, Page } from 'playwright-core';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { scopesOf } from '../../../../src/cli/checkout/exploration.ts';
+import { decodeTrace } from '../../../../src/core/traces/trace.ts';
 import { equalLoginState } from '../../../machines/harmless-edits.ts';
 import { inspectCopy } from '../checkout.ts';
 import type { CheckoutCopy } from '../checkout.ts';
@@ -12,6 +13,7 @@ import { ask, cookieOf } from '../looking.ts';
 import { browsing, isInstalled, showDetails } from './browsing.ts';
 import { inSight } from './in-sight.ts';
 import { expectRouteInPlace, wordsOf } from './measures.ts';
+import { expectAsRecorded, statesOn } from './recorded.ts';
 
 const [PRESENCE, ROUTE, WIRES] = ['machines/presence.ts', 'machines/route.ts', 'machines/wires.ts'];
 /** An edit starts all checks of the inspector, which take minutes of processor time, on a machine that may be busy. */
@@ -59,6 +61,16 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
     await vi.waitUntil(async () => (await revision()) > before, { timeout: 120_000, interval: 200 });
   }
 
+  test('an unchanged checkout is drawn, and is checked only on request', async () => {
+    const page = await open(copy.address);
+    expect(await statesOn(page)).toMatchObject({ route: 'open' });
+    expect(JSON.parse(await served('/checkout.json'))).toEqual({ revision: 1, isUnchecked: true });
+    await statusOf(page).getByRole('button', { name: 'Check now' }).click();
+    await statusOf(page)
+      .getByText(/^exploration \(\d+ of \d+\)$/)
+      .waitFor();
+  });
+
   test(
     'the exercise of docs/guides/inspect.md: the bug gives short stories, and without it both guarantees hold',
     slowly,
@@ -82,7 +94,13 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
         expect(steps).toBeLessThanOrEqual(6);
       }
       await statusOf(page).getByRole('link', { name: /^T\d/ }).first().waitFor(slowly);
-      // The joined machines' run has no events, so the bar names no single transition.
+      expect(await statusOf(page).innerText()).toMatch(/tests? fails?[^]*\n\+ +\S/);
+      await statusOf(page).getByRole('link', { name: 'See the run' }).click();
+      await page.locator('.story-ending', { hasText: 'The route of Juliet closes' }).waitFor();
+      expect(await statesOn(page)).toEqual({ session: 'connected', presence: 'connected', route: 'closed' });
+      await check(page, 'exercise-account');
+      await expectAsRecorded(page, decodeTrace(await served('/traces/guarantee%3Aexplored')));
+      // A run of several machines has no single transition at fault.
       await statusOf(page).getByText('The failing run is red in the diagrams. See route').waitFor();
       await check(page, 'exercise');
       await statusOf(page).getByRole('link', { name: 'T2.a' }).click();
@@ -144,7 +162,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
     await expect.poll(colourOfKept, { timeout: 120_000 }).toBe(green);
     copy.save(file, ["['cancelLimit', 'deliverUnreceived']", "'cancelLimit'"]);
     onTestFinished(() => restore(file));
-    await page.locator('.story-claim', { hasText: /Refuted: .*T1\.e/ }).waitFor();
+    await page.locator('.story-claim', { hasText: /Broken: .*T1\.e/ }).waitFor();
     await page.getByRole('button', { name: 'Back' }).click();
     await page.getByRole('img', { name: 'delivery: postponed' }).waitFor();
     await check(page, 'refutation');

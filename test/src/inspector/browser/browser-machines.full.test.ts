@@ -57,7 +57,7 @@ describe.runIf(isInstalled)(isInstalled ? 'the machines in a browser' : 'the mac
   test('a transition opens the shortest run that fails without it', async () => {
     const page = await opened('#/machines/route/open/drain.begun/1');
     await page.getByRole('link', { name: 'What fails without this transition?' }).click();
-    await page.locator('.failure', { hasText: 'fails' }).waitFor();
+    await page.locator('.story-claim', { hasText: 'Broken' }).waitFor();
     expect(decodeURIComponent(page.url())).toContain('mutant:route: open on drain.begun #2: drop the transition');
     expect(complaints).toEqual([]);
   });

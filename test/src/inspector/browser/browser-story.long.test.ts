@@ -11,10 +11,14 @@ import { endingOf } from '../../../../properties/guarantees/judges/owed.ts';
 import { startServers } from '../../../../properties/guarantees/servers.ts';
 import { tell } from '../../../../properties/guarantees/story.ts';
 import { checkServer, serverTheorems } from '../../../../properties/conformance/server/check.ts';
+import { replayExplorer } from '../../../../properties/checker/trace.ts';
+import { decodeTrace } from '../../../../src/core/traces/trace.ts';
+import { counterexamples } from '../../../../src/counterexamples/sources.ts';
 import { bundleOf } from '../../../../src/inspector/http/bundle.ts';
 import { startInspector } from '../../../../src/inspector/server.ts';
 import type { Inspector } from '../../../../src/inspector/server.ts';
 import { browsing, isInstalled } from './browsing.ts';
+import { expectAsRecorded, statesOn } from './recorded.ts';
 
 const [JULIET, ROOM] = ['juliet@verona.test/phone', 'hall@rooms.mantua.test'];
 const ENDING = 'Juliet was owed the goodbye of the room hall, and it never came.';
@@ -47,7 +51,8 @@ describe.runIf(isInstalled)('the story of a failure in a browser', () => {
     const name = 'A route closes only after the user has been told that they left';
     await tell(goodbye, [0], { name, file: 'given', endingOf: () => ending }).finally(vi.unstubAllEnvs);
     given = readFileSync(join(directory, 'given.jsonl'), 'utf8');
-    inspector = await startInspector({ host: '127.0.0.1', port: 0, traces: { given: async () => given } });
+    const traces = { given: async () => given, ...counterexamples({ timeoutMs: 60_000, waiting: 1 }) };
+    inspector = await startInspector({ host: '127.0.0.1', port: 0, traces });
   });
   afterAll(async () => {
     await inspector.stop();
@@ -85,6 +90,36 @@ describe.runIf(isInstalled)('the story of a failure in a browser', () => {
     expect(complaints).toEqual([]);
   });
 
+  test('the whole trace marks the step in which her route closes, and shows her machines there', async () => {
+    const page = await open(`${inspector.address}#/traces/given`);
+    await expectAsRecorded(page, decodeTrace(given));
+    await page.getByRole('link', { name: 'The whole trace', exact: true }).click();
+    await page.getByRole('button', { name: 'First step' }).click();
+    await page.waitForURL(/\/given\/1$/);
+    await page.getByRole('link', { name: 'Go to step' }).click();
+    await page.locator('.happens', { hasText: 'c1 closes its stream' }).waitFor();
+    expect(await textsOf(page, '.trace-resource h2')).toEqual([JULIET]);
+    expect(await statesOn(page)).toEqual({ session: 'ended', presence: 'ended', route: 'closed' });
+    expect(await page.locator('.moment').innerText()).toMatch(/fails here[^]*open → closed/);
+  });
+
+  test.for([
+    ['What fails without this transition?', '#/machines/route/open/answer.owed/0', 'Juliet closes the stream'],
+    ['What fails without this transition?', '#/machines/iq/pending/answer.received/0', 'Juliet’s iq machine ignores'],
+    ['Open the counterexample of no-drain', '#/theorems/servers', 'Juliet closes the stream'],
+  ] as const)('“%s” at %s is a story with Juliet, and a file that replays', async ([name, hash, words]) => {
+    const page = await open(inspector.address + hash);
+    await page.getByRole('link', { name, exact: true }).first().click();
+    await page.locator('.story', { hasText: words }).waitFor({ timeout: 60_000 });
+    const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('Save the trace').click()]);
+    const trace = decodeTrace(readFileSync(await download.path(), 'utf8'));
+    expect([...replayExplorer(trace)]).toEqual(trace.steps);
+    expect(await textsOf(page, '.keeping code')).toEqual([`waystate replay ${download.suggestedFilename()}`]);
+    await check(page, `story-of-${hash.split('/')[2]}`, false);
+    await expectAsRecorded(page, trace);
+    expect(complaints).toEqual([]);
+  });
+
   test('fits on a phone, also as one file', async () => {
     const file = join(directory, 'shared.html');
     writeFileSync(file, bundleOf(given));
@@ -93,13 +128,13 @@ describe.runIf(isInstalled)('the story of a failure in a browser', () => {
     expect([await page.evaluate('document.documentElement.scrollWidth'), complaints]).toEqual([390, []]);
   });
 
-  test('says that the states of a server are not known from outside; a malformed story is ignored', async () => {
+  test('says that states are not known from outside; blank lines and a malformed story are ignored', async () => {
     const silent = { connect: () => ({ send() {}, cut() {} }), advance() {} };
     const { trace = '' } = (await checkServer(serverTheorems[1]!, () => silent, { runs: 100, seed: 1 })).failure ?? {};
     const page = await open(`${inspector.address}#/traces`);
     const choose = (text: string) =>
       page.locator('input[type=file]').setInputFiles({ name: 'a.jsonl', mimeType: '', buffer: Buffer.from(text) });
-    await choose(trace);
+    await choose(`${trace}\n \r\n`);
     await page.getByText('Its session, presence and route are not known.').waitFor();
     expect(await page.locator('.resource').count()).toBe(0);
     await page.getByRole('link', { name: 'Traces', exact: true }).click();

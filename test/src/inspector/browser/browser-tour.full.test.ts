@@ -67,9 +67,8 @@ describe.runIf(isInstalled)('a tour of the inspector', () => {
   test('what Openfire did, and what a machine does with an event', async () => {
     const page = await open(server.inspector ?? '', { viewport: { width: 1440, height: 900 } });
     await page.getByRole('link', { name: 'The route removed on unavailable' }).click();
-    await page.locator('.failure', { hasText: 'fails' }).waitFor();
-    await page.locator('.step-list').getByText('a1: unavailable').click();
-    await page.locator('.moment .m-route', { hasText: 'closed' }).waitFor();
+    await page.getByRole('button', { name: 'Juliet becomes unavailable' }).click();
+    await page.locator('.resource .wire.has-fired', { hasText: 'closes it' }).waitFor();
     await picture(page, 'trace');
     await page.getByRole('link', { name: 'Machines' }).click();
     await page.getByRole('link', { name: /^route/ }).first().click();

@@ -90,12 +90,14 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     const page = await web.open(`${inspector.address}#/traces`);
     await page.getByText('Openfire 4.6.0: the route is removed').click();
     await page.getByText('A room\'s answer that arrives for a route is put out').first().waitFor();
+    await page.getByRole('link', { name: 'The whole trace', exact: true }).click();
     await page.getByRole('link', { name: 'Go to step 8' }).click();
     await page.locator('.breach', { hasText: '(T2.c echo) fails here, in step 8' }).waitFor();
     await page.getByText('empty again').waitFor();
     await web.picture(page, 'trace-counterexample');
     await page.keyboard.press('ArrowLeft');
-    await page.locator('.queue', { hasText: 'remote server → server' }).getByText('room 1\'s goodbye to a1').waitFor();
+    await page.locator('.queue', { hasText: 'remote server → server' })
+      .getByText('room 1\'s goodbye to Juliet').waitFor();
     await page.goBack();
     await page.goto(`${new URL(inspector.address).origin}/#/traces/example%3Aopenfire-no-route/3`);
     await page.locator('.breach', { hasText: '(T1.a) fails here' }).waitFor();
@@ -121,15 +123,15 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
   });
 
   test('it plays by itself, by keyboard, to the end', async () => {
-    const page = await web.open(`${inspector.address}#/traces/example:openfire-no-route`);
-    await happens(page, 'a1 connects');
+    const page = await web.open(`${inspector.address}#/traces/example:openfire-no-route/1`);
+    await happens(page, 'Juliet logs in');
     await page.getByLabel('Speed').selectOption('20');
     await page.locator('h1').focus();
     await page.keyboard.press('Space');
-    await happens(page, 'a1: message to bare JID');
+    await happens(page, 'Juliet writes a chat message to Romeo');
     await page.getByRole('button', { name: 'Play' }).waitFor();
     await page.keyboard.press('Home');
-    await happens(page, 'a1 connects');
+    await happens(page, 'Juliet logs in');
     expect(web.complaints).toEqual([]);
   });
 
@@ -180,8 +182,8 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     await page.getByRole('button', { name: 'Open a file…' }).waitFor();
     const dataTransfer = await page.evaluateHandle(`(() => { const dropped = new DataTransfer(); dropped.items.add(new File([${JSON.stringify(example('openfire-no-route'))}], 'dropped.jsonl')); return dropped; })()`);
     await page.locator('.traces').dispatchEvent('drop', { dataTransfer });
-    await happens(page, 'a1 connects');
-    await page.waitForURL(/#\/traces\/file\/1$/);
+    await page.locator('.story', { hasText: 'Juliet logs in' }).waitFor();
+    await page.waitForURL(/#\/traces\/file$/);
     await page.reload();
     await page.getByRole('alert').getByText('open the file again').waitFor();
     expect(web.complaints).toEqual([]);

@@ -5,6 +5,7 @@ import type { TraceHeader, TraceQueue, TraceStep } from '../../../../src/core/tr
 export interface Timeline {
   readonly header: TraceHeader;
   readonly length: number;
+  readonly text: string;
   readonly broken: readonly number[];
   readonly owners: ReadonlyMap<string, unknown>;
   step(number: number): TraceStep;

@@ -1,16 +1,18 @@
-/** The story of a failure, in the parts of the first screen: the users' actions as steps, the three machines, and what
- *  each client has read. Not here: who tells the story (properties/random/story), all steps of a trace (../traces).
- *  @module */
-import { resourceDiagrams } from '../../resource/diagrams.js';
+/** The view of a failure, whichever check has found it: the users' actions as steps, each client's machines, and what
+ *  each has read. Not here: who tells the story (properties/random/story), all steps of a trace (../traces). @module */
+import { resourceDiagrams, resourceMachines } from '../../resource/diagrams.js';
 import { routeMovedByPresence } from '../../resource/fired.js';
+import { lifecycleFigure } from '../../resource/lifecycle.js';
 import { cites, h, setText } from '../../shared/dom.js';
 import { titled } from '../../shared/names.js';
+import { keepButtons } from '../traces/keeping.js';
 import { momentOf } from '../traces/moment.js';
 import { addressOf } from '../traces/trace-source.js';
 import { choice, stepBar } from './controls.js';
 import { readingCard, readingHeader } from './reading.js';
 
 /** @import { Story, StoryStep } from '../../../../core/traces/story.ts' */
+/** @import { ResourceStep } from '../../resource/lifecycle.js' */
 /** @import { MachineSheet } from '../../../data/sheets.ts' */
 /** @import { Timeline } from '../traces/timeline.js' */
 
@@ -23,9 +25,12 @@ const OUTSIDE = 'This server was checked from outside. Its session, presence and
 /** @param {Story} story
  *  @param {Timeline} timeline its trace
  *  @param {{ readonly id: string, readonly sheets: ReadonlyMap<string, MachineSheet>, readonly signal: AbortSignal,
- *    readonly moved: (at: number) => void }} options `moved` is told of each step that the reader chooses */
+ *    readonly moved: (at: number) => void }} options `moved` is told of each step that the reader chooses
+ *  @returns `go` shows a step; without a number, the one at fault */
 export function storyView(story, timeline, { id, sheets, signal, moved }) {
   const last = story.steps.length - 1;
+  const { faultStep = Infinity } = story;
+  const atFault = Math.min(last, story.steps.filter(({ until }) => until < faultStep).length);
   const owners = story.clients.filter(({ name }) => story.steps.some((step) => machinesIn(step, name)));
   const view = { at: 0, whose: story.about ?? owners[0]?.name ?? '' };
   const steps = stepBar((at) => (go(at), moved(at)), signal);
@@ -34,7 +39,9 @@ export function storyView(story, timeline, { id, sheets, signal, moved }) {
     owners.map(({ name }) => [name, owners.length > 3 ? name : `${name}’s machines`]),
     (whose) => ((view.whose = whose), show()),
   );
-  const diagrams = resourceDiagrams(sheets);
+  const machines = new Set(story.steps.flatMap((step) => step.machines.flatMap(({ states }) => Object.keys(states))));
+  const isAlone = machines.size > 0 && resourceMachines.filter((name) => machines.has(name)).length < 2;
+  const diagrams = isAlone ? diagramsAlone(machines, sheets) : resourceDiagrams(sheets);
   const { xml, header } = readingHeader(show);
   // The explorer's clients read no XML.
   if (story.steps.every(({ read }) => read.every((item) => item.xml === ''))) xml.parentElement?.remove();
@@ -49,20 +56,23 @@ export function storyView(story, timeline, { id, sheets, signal, moved }) {
     owners.length > 0
       ? h('section', { 'aria-label': 'Machines' }, h('header', {}, tabs.element), diagrams.element)
       : h('p.hint', {}, timeline.header?.kind === 'explorer' ? 'No session has begun.' : OUTSIDE);
-  const users = h('div.guarantees-users', {}, header, ...cards.map(({ element }) => element));
+  // Nobody reads what a machine orders when it is checked alone, so its orders stand in the place of the clients.
+  const moment = h('section.moment', { 'aria-label': 'This step' });
+  const users = isAlone ? moment : h('div.guarantees-users', {}, header, ...cards.map(({ element }) => element));
   const stage = h(owners.length > 0 ? 'div.guarantees-stage' : 'div.guarantees-stage.is-outside', {}, left, users);
-  const { name = '', statement = '', spec } = timeline.header?.theorem ?? {};
-  const claim = h('p.story-claim', {}, h('b', {}, '✕ Broken: '), titled(name), ' ', cites(spec));
-  const verdict = h('div.story-verdict', {}, claim, statement !== name && h('p.hint', {}, statement), ending);
+  const verdict = h('div.story-verdict', {}, ...claimOf(timeline, story.ending), ending);
+  const whole = h('a', { href: `${addressOf(id)}/${Math.min(faultStep, timeline.length)}` }, 'The whole trace');
   const element = h('div.guarantees.story', {}, steps.element, wholeLabel, verdict, stage);
-  if (owners.length > 0) element.append(internal.element);
+  if (owners.length > 0 && !isAlone) element.append(internal.element);
+  element.append(keepButtons(timeline, whole));
   return { element, go };
 
-  /** @param {number} wanted */
-  function go(wanted) {
+  /** @param {number} [wanted] */
+  function go(wanted = atFault) {
     view.at = Math.min(last, wanted);
-    const { by } = /** @type {StoryStep} */ (story.steps[view.at]);
-    const concerned = view.at === last ? (story.about ?? by) : by;
+    const { by, machines } = /** @type {StoryStep} */ (story.steps[view.at]);
+    const mover = machines.find(({ moves }) => moves.length > 0)?.of;
+    const concerned = view.at === atFault ? (story.about ?? by ?? mover) : (by ?? mover);
     if (owners.some((each) => each.name === concerned)) view.whose = concerned ?? '';
     show();
   }
@@ -74,13 +84,13 @@ export function storyView(story, timeline, { id, sheets, signal, moved }) {
     steps.show(
       story.steps.map(({ label, isRacing }, index) => ({
         label: isRacing ? `${label} (at once)` : label,
-        mark: index === last ? 'fault found' : '',
+        mark: index === atFault ? 'fault found' : '',
       })),
       at,
     );
     setText(wholeLabel, `Step ${at}: ${step.label}`);
     wholeLabel.hidden = story.steps.every(({ label }) => label.length <= LONGEST_LABEL);
-    ending.classList.toggle('is-ahead', at < last);
+    ending.classList.toggle('is-ahead', at < atFault);
     tabs.show(whose);
     const own = past.flatMap((each) => machinesIn(each, whose) ?? []);
     // A trace may be of a wrong server, so it can show a tie, but never that there is none.
@@ -91,11 +101,37 @@ export function storyView(story, timeline, { id, sheets, signal, moved }) {
       const items = past.flatMap((each) =>
         each.read.filter(({ by }) => by === card.name).map((item) => ({ ...item, isNew: each === step && at > 0 })),
       );
-      const isOwed = at === last && card.name === story.about && story.missed !== undefined;
+      const isOwed = at >= atFault && card.name === story.about && story.missed !== undefined;
       card.show(isOwed ? [...items, { text: story.missed ?? '', fate: 'Never came' }] : items, xml.checked);
     }
     internal.show((past.at(-2)?.until ?? 0) + 1, Math.min(step.until, timeline.length));
+    const isShown = isAlone && step.until > 0 && step.until <= timeline.length;
+    moment.replaceChildren(...(isShown ? momentOf(timeline, step.until, sheets) : []).flatMap((each) => each || []));
   }
+}
+
+/** The theorem that is broken, and what is wrong with the machines if they were made wrong on purpose.
+ *  @param {Timeline} timeline
+ *  @param {string} ending of the story, which may quote the theorem */
+function claimOf({ header }, ending) {
+  const { theorem, fault, kind } = header ?? {};
+  // The fault of another kind of trace is what its story's ending says.
+  const wrong = (kind === 'explorer' || theorem === undefined) && fault && h('p', {}, fault);
+  if (theorem === undefined) return [wrong];
+  const { name, statement, spec } = theorem;
+  const claim = h('p.story-claim', {}, h('b', {}, '✕ Broken: '), titled(name), ' ', cites(spec));
+  return [claim, statement !== name && !ending.includes(statement) && h('p.hint', {}, statement), wrong];
+}
+
+/** The diagrams of machines that run without a whole resource.
+ *  @param {ReadonlySet<string>} machines
+ *  @param {ReadonlyMap<string, MachineSheet>} sheets */
+function diagramsAlone(machines, sheets) {
+  const figures = [...machines].flatMap((name) => sheets.get(name) ?? []).map(lifecycleFigure);
+  return {
+    element: h('div.resource.is-alone', {}, ...figures.map(({ element }) => element)),
+    show: (/** @type {ResourceStep} */ step) => figures.forEach((figure) => figure.show(step)),
+  };
 }
 
 /** @param {StoryStep} step

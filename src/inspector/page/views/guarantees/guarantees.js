@@ -23,8 +23,7 @@ const FIRST_CASE = 'room';
 /** Each action plays all steps again. */
 const MOST_STEPS = 100;
 
-/** An address without a step opens at the end. */
-const stepIn = (/** @type {string} */ text) => (/^\d+$/.test(text) ? Number(text) : Infinity);
+const stepIn = (/** @type {string} */ text) => (/^\d+$/.test(text) ? Number(text) : undefined);
 
 /** @type {View} */
 export function showGuarantees(main, part) {
@@ -116,14 +115,22 @@ function screenOf(code, sheets, signal) {
   }
 
   /** @param {string} id of a trace
-   *  @param {string} at the step; the last unless it is a number
+   *  @param {string} at the step; the one at fault unless it is a number
    *  @param {AbortSignal} signal
    *  @returns {Promise<boolean>} false if the trace has ended with its sources */
   async function openRefutation(id, at, signal) {
-    const { refutationView } = await import('./refutation.js');
+    const [{ storyView }, { read }, { TraceFault, storyIn }] = await Promise.all([
+      import('./failure.js'),
+      import('../traces/trace-source.js'),
+      import('../traces/trace.js'),
+    ]);
+    const timeline = await read(id, () => {}).catch((error) => {
+      if (!(error instanceof TraceFault)) throw error;
+    });
+    const story = timeline && storyIn(timeline.header);
+    if (!timeline || !story || signal.aborted) return signal.aborted;
     const moved = (/** @type {number} */ step) => history.replaceState(null, '', `${refutationAddress(id)}/${step}`);
-    const shown = await refutationView({ id, sheets, signal, moved });
-    if (shown === undefined || signal.aborted) return signal.aborted;
+    const shown = storyView(story, timeline, { id, sheets, signal, moved });
     body.replaceChildren(shown.element);
     shown.go(stepIn(at));
     cases.show(undefined);
@@ -150,7 +157,7 @@ function screenOf(code, sheets, signal) {
     byHand.hidden = false;
     view.isByHand = hand === 'hand';
     view.rule = rule === 'openfire' ? rule : 'waystate';
-    view.at = Math.min(played.steps.length, stepIn(at));
+    view.at = Math.min(played.steps.length, stepIn(at) ?? Infinity);
     view.whose = 'Juliet';
     show();
     if (own.length > 0 && shared === undefined) warn('The steps in this address can’t be played.');

@@ -3,6 +3,7 @@ import { resourceDiagrams, resourceMachines } from '../../resource/diagrams.js';
 import { routeMovedByPresence } from '../../resource/fired.js';
 import { h, setText } from '../../shared/dom.js';
 import { moveOf } from './timeline.js';
+import { storyIn } from './trace.js';
 
 /** @import { MachineSheet } from '../../../data/sheets.ts' */
 /** @import { Timeline } from './timeline.js' */
@@ -18,13 +19,22 @@ export function resourceOf(timeline, sheets) {
   const isResource = (/** @type {string} */ owner) =>
     resourceMachines.some((name) => timeline.owners.get(owner)?.has(name));
   const first = [...timeline.owners.keys()].find(isResource);
+  const story = storyIn(timeline.header);
+  const wronged = story?.clients.find(({ name }) => name === story.about)?.jid;
+  /** The sessions of the client that was owed something, the latest first. @param {number} number */
+  const wrongedAt = (number) =>
+    [...timeline.owners.keys()]
+      .filter((owner) => timeline.nameOf(owner) === wronged && timeline.placedAt(owner, number, () => false).length > 0)
+      .reverse();
   return {
     element: h('section.trace-resource', { hidden: first === undefined }, title, diagrams.element),
-    /** Shows the chosen owner if it is a resource, and else the resource that has moved last.
+    /** Shows the chosen owner if it is a resource. Otherwise the step at fault shows the client that was owed
+     *  something, and another step the resource that has moved last.
      *  @param {number} number
      *  @param {string} chosen */
     show(number, chosen) {
-      const owner = [chosen, ...timeline.lastMovers(number, MOST_OWNERS)].find(isResource) ?? first;
+      const owed = timeline.broken.includes(number) ? wrongedAt(number) : [];
+      const owner = [chosen, ...owed, ...timeline.lastMovers(number, MOST_OWNERS)].find(isResource) ?? first;
       if (owner === undefined || number < 1) return;
       const placed = timeline.placedAt(owner, number, () => false);
       const movesIn = (/** @type {number} */ step) =>

@@ -50,7 +50,7 @@ export class Timeline {
    *  @param {number} number
    *  @returns {TraceStep} */
   step(number) {
-    return stepIn(this.#lines[number - 1] ?? '', number + 1);
+    return stepIn(this.#lines[number - 1] ?? '', number + 1, number);
   }
 
   /** @param {TraceHeader} header */

@@ -68,6 +68,7 @@ async function sourceOf(id) {
     return { stream: file.stream(), size: file.size };
   }
   const answer = await ask(`/traces/${encodeURIComponent(id)}`);
+  if (answer.status === 503) throw new TraceFault(await answer.text());
   if (!answer.ok || answer.body === null) throw new TraceFault(`There is no trace named ${id}.`);
   return { stream: answer.body, size: Number(answer.headers.get('Content-Length') ?? 0) };
 }

@@ -15,13 +15,15 @@ const sliceMs = 12;
  *  @throws {TraceFault} for the first line that is not as it should be */
 export async function readTrace(stream, { header, step, told = () => {} }) {
   let number = 0;
+  let steps = 0;
   let bytes = 0;
   let since = performance.now();
   for await (const lines of linesOf(stream, (more) => (bytes += more))) {
     for (const line of lines) {
       number += 1;
+      if (number > 1 && line.trim() === '') continue;
       if (number === 1) header(headerIn(line));
-      else step(stepIn(line, number), line);
+      else step(stepIn(line, number, (steps += 1)), line);
       if (performance.now() - since < sliceMs) continue;
       told(bytes);
       await new Promise((resolve) => setTimeout(resolve));
@@ -66,11 +68,13 @@ export function headerIn(line) {
 }
 
 /** @param {string} line
- *  @param {number} number of the line */
-export function stepIn(line, number) {
+ *  @param {number} number of the line
+ *  @param {number} expected the number of its step */
+export function stepIn(line, number, expected) {
   const step = objectIn(line, number);
   check(step, stepFields, number);
-  if (step['step'] !== number - 1) throw new TraceFault(`line ${number}: expected step ${number - 1}, but found step ${String(step['step'])}`);
+  if (step['step'] !== expected)
+    throw new TraceFault(`line ${number}: expected step ${expected}, but found step ${String(step['step'])}`);
   return /** @type {TraceStep} */ (/** @type {unknown} */ (step));
 }
 

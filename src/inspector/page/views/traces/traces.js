@@ -3,7 +3,6 @@
  *  (../guarantees/failure.js), the viewer of all steps (viewer.js), the reader (trace.js). @module */
 import { comparePage } from './compare.js';
 import { h } from '../../shared/dom.js';
-import { canShare, shareButton } from '../../shared/share.js';
 import { machines } from '../../shared/sheets.js';
 import { TraceFault, storyIn } from './trace.js';
 import { addressOf, comparisonOf, examples, fileNameOf, keep, read } from './trace-source.js';
@@ -16,7 +15,7 @@ import { viewerOf } from './viewer.js';
  *  @param {string} _part
  *  @param {Tell} tell */
 export function showTraces(main, _part, tell) {
-  /** @type {{ element: Element, isStory?: true, go(step: number): void, leave(): void } | undefined} */
+  /** @type {{ element: Element, isStory?: true, go(step?: number): void, leave(): void } | undefined} */
   let viewer;
   let id = '';
   let hasStory = false;
@@ -34,7 +33,7 @@ export function showTraces(main, _part, tell) {
     const [number, action] = [step, other].map((text) => (/^\d{1,9}$/.test(text) ? Number(text) : undefined));
     const isStory = hasStory && number === undefined;
     if (viewer !== undefined && wanted === id && isStory === (viewer.isStory ?? false))
-      return viewer.go(isStory ? (action ?? Infinity) : (number ?? 1));
+      return viewer.go(isStory ? action : (number ?? 1));
     close();
     id = wanted;
     if (id === 'compare') compare(decoded(step), decoded(other));
@@ -99,8 +98,8 @@ export function showTraces(main, _part, tell) {
   }
 
   /** @param {number} [number] the step of the trace to begin at; without it, a story is shown if there is one
-   *  @param {number} [action] the step of the story */
-  async function open(number, action = Infinity) {
+   *  @param {number} [action] the step of the story; without it, the one at fault */
+  async function open(number, action) {
     const mine = turn;
     view.replaceChildren(h('p.hint', {}, 'Reading…'));
     try {
@@ -135,15 +134,11 @@ async function storyPage(timeline, id) {
   const leaving = new AbortController();
   const moved = (/** @type {number} */ at) => history.replaceState(null, '', `${addressOf(id)}/story/${at}`);
   const { element, go } = storyView(story, timeline, { id, sheets, signal: leaving.signal, moved });
-  const { title = '', again } = timeline.header ?? {};
-  const share = shareButton({ text: () => timeline.text, name: () => title });
+  const { title, theorem } = timeline.header ?? {};
   const actions = story.steps.length === 2 ? 'one step' : `${story.steps.length - 1} steps`;
-  const heading = h('h1', { tabindex: '-1' }, `A failure in ${actions}`);
-  const whole = h('a', { href: `${addressOf(id)}/1` }, 'The whole trace');
-  const head = h('header.story-head', {}, heading, whole, canShare() && share.button, share.told);
-  const replay = again && h('p.hint', {}, 'Replay: ', h('code', {}, again));
+  const heading = h('h1.story-head', { tabindex: '-1' }, theorem ? `A failure in ${actions}` : title);
   const isStory = /** @type {const} */ (true);
-  return { element: h('div', {}, head, element, replay), isStory, go, leave: () => leaving.abort() };
+  return { element: h('div', {}, heading, element), isStory, go, leave: () => leaving.abort() };
 }
 
 /** What is no encoding stands for itself. @param {string} segment */

@@ -2,10 +2,10 @@
  *  happens and where everybody stands. Not here: each of those parts (moment.js, steplist.js, cast.js). @module */
 import { castOf } from './cast.js';
 import { cites, h, setText } from '../../shared/dom.js';
+import { keepButtons } from './keeping.js';
 import { titled } from '../../shared/names.js';
 import { momentOf } from './moment.js';
 import { resourceOf } from './resource.js';
-import { canShare, shareButton } from '../../shared/share.js';
 import { stepList } from './steplist.js';
 import { storyIn } from './trace.js';
 
@@ -50,20 +50,18 @@ export function viewerOf(timeline, { sheets, linkOf, compare }) {
   }
 
   function heading() {
-    const { kind = '', title = '', theorem, fault, again } = timeline.header ?? {};
-    const share = shareButton({ text: () => timeline.text, name: () => title });
+    const { kind = '', title = '', theorem, fault } = timeline.header ?? {};
     return h('header.trace-head', {},
       h('p.hint', {}, h('a', { href: '#/traces' }, 'Traces'), ` · ${kindNames[kind] ?? kind} · ${timeline.length} steps`),
       h('h1', { tabindex: '-1' }, title),
-      h('p.take.tools', {}, canShare() && share.button, h('a.button', { href: compare }, 'Compare with another trace'),
-        storyIn(timeline.header) && h('a.button', { href: linkOf('story') }, 'Read it as a story'), share.told),
+      keepButtons(timeline, storyIn(timeline.header) && h('a.button', { href: linkOf('story') }, 'Read it as a story'),
+        h('a.button', { href: compare }, 'Compare with another trace')),
       theorem && h('div.failure', {},
         h('p', {}, h('b', {}, `${titled(theorem.name)} fails`), ' ',
           failure !== undefined && h('a.jump', { href: linkOf(failure) }, `Go to step ${failure}`)),
         h('p.statement', {}, theorem.statement, ' ', cites(theorem.spec)),
         theorem.formula && h('p', {}, h('code', {}, theorem.formula))),
-      fault && h('p', {}, h('b', {}, 'What is wrong: '), fault),
-      again && h('p.hint', {}, 'Replay: ', h('code', {}, again)));
+      fault && h('p', {}, h('b', {}, 'What is wrong: '), fault));
   }
 
   /** @param {number} [wanted] */
