@@ -28,6 +28,8 @@ juliet/phone sends
   <presence/>
 juliet/desk receives
   <presence from="juliet@localhost/phone" type="absent"/>
+3 seconds pass
+juliet/desk receives
   <presence from="juliet@localhost/phone" type="unavailable"/>
 juliet/phone sends
   <message to="juliet@localhost" type="chat"><body>Idle, and still chosen</body></message>

@@ -1,32 +1,5 @@
-/** Dialogues in text, and how they are run. A line is one of
- *
- *      # a comment; the header cites the rule
- *      account juliet                   or: account romeo at there, where there are two servers
- *      juliet connects                  or: juliet/balcony connects
- *      juliet sends                     XML follows, indented; it is sent in one write
- *      juliet receives                  XML follows: these stanzas next, in this order
- *      juliet receives in any order     XML follows: these stanzas next, in whatever order
- *      juliet receives nothing          a ping is answered, and nothing else comes before the answer
- *      juliet is closed                 the server's closing tag comes next
- *      juliet closes                    the client's closing tag
- *      juliet is cut off                the connection breaks
- *      the wires are cut                the connections between two servers break; these may connect again
- *      juliet logs in                   and binds no resource: she may ask for a session that she had
- *      juliet sends 2000 times          or: receives 2000 times
- *
- *  In `faults` also:
- *
- *      5 seconds pass
- *      the store hangs                  or: is taken, is late, answers (`Controls`)
- *      the server stops
- *      account juliet is removed
- *
- *  What is written must be there: attributes, text, children in their order; what is not written may
- *  be there as well. `*` stands for any value, `{juliet}` for juliet's full JID, `{here}` and `{there}` for the
- *  domains of the servers, `{rooms.here}` and `{rooms.there}` for those of their rooms, `{session of juliet}` for the name under which
- *  she can resume hers (XEP-0198), `absent` for an
- *  attribute that may not be there. A client that has a resource in its name, such as
- *  `juliet/balcony`, binds it; `juliet/balcony#2` is another client that binds the same. @module */
+/** Dialogues in text, and how they are run. Not here: their lines and placeholders (docs/reference/scenarios.md), the
+ *  servers (test/support/world). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { DOMAIN } from '../support/world/world.ts';
@@ -65,6 +38,8 @@ export async function runScenario(lines: readonly Line[], world: World, tell: (l
   for (const line of lines) {
     try {
       await runLine(line, world, clients, places, sessions, tell);
+      // Lines don't race, so a scenario means the same on each server.
+      await world.pass?.(0);
     } catch (error) {
       throw new Error(`line ${line.number}: ${line.words}: ${(error as Error).message}`, { cause: error });
     }
@@ -96,24 +71,25 @@ async function runLine({ words, xml }: Line, world: World, clients: Map<string, 
     return tell(`${who} logs in`);
   }
   const client = clientOf(clients, who);
+  const next = async (): Promise<Element> => {
+    const got = await hear(client, who, tell);
+    if (got.name === 'enabled') sessions.set(who, got.attrs.id ?? '');
+    return got;
+  };
   switch (what) {
     case 'sends':
       tell(`${who} → ${fill(xml).trim()}`);
       return client.send(fill(xml).replaceAll('>\n<', '><').trim().repeat(Number(times)));
     case 'receives':
-      for (const expected of stanzasOf(fill(xml).repeat(Number(times)))) {
-        const got = await hear(client, who, tell);
-        must(got, expected);
-        if (got.name === 'enabled') sessions.set(who, got.attrs.id ?? '');
-      }
+      for (const expected of stanzasOf(fill(xml).repeat(Number(times)))) must(await next(), expected);
       return;
     case 'receives in any order':
-      return receiveAll(client, who, stanzasOf(fill(xml)), tell);
+      return receiveAll(next, stanzasOf(fill(xml)));
     case 'receives nothing':
       return receiveNothing(client, world.domains[places.get(who.replace(/[/#].*/, '')) ?? 'here'] ?? DOMAIN);
     case 'is closed': {
-      const next = await client.next();
-      if (next !== 'closed') throw new Error(`but it receives ${next.toString()}`);
+      const last = await readPastRequests(client);
+      if (last !== 'closed') throw new Error(`but it receives ${last.toString()}`);
       return tell(`${who} ← </stream:stream>`);
     }
     case 'closes':
@@ -128,14 +104,22 @@ async function runLine({ words, xml }: Line, world: World, clients: Map<string, 
 }
 
 /** @returns false unless the line is about the server, its store or the time */
-async function control(words: string, { controls }: World): Promise<boolean> {
-  const ofTimeAndStore = /(\d+) seconds? pass(?:es)?|the store (hangs|is taken|is late|answers)/.source;
-  const form = new RegExp(`^(?:${ofTimeAndStore}|account (\\S+) is removed|the server stops)$`);
-  const [line, seconds, state, name] = form.exec(words) ?? [];
+async function control(words: string, world: World): Promise<boolean> {
+  const [, seconds] = /^(\d+(?:\.\d+)?) seconds? pass(?:es)?$/.exec(words) ?? [];
+  if (seconds === undefined && words !== 'strangers may ask') return fault(words, world);
+  const done = seconds === undefined ? world.letStrangersAsk?.() : world.pass?.(Math.round(Number(seconds) * 1_000));
+  if (done === undefined) throw new Error('this line works only on one whole server');
+  await done;
+  return true;
+}
+
+/** @returns false unless the line is one of those that only test/scenarios/faults has */
+async function fault(words: string, { controls }: World): Promise<boolean> {
+  const form = /^(?:the store (hangs|is taken|is late|answers)|account (\S+) is removed|the server stops)$/;
+  const [line, state, name] = form.exec(words) ?? [];
   if (line === undefined) return false;
   if (controls === undefined) throw new Error('this line works only in test/scenarios/faults');
-  if (seconds !== undefined) await controls.pass(Number(seconds) * 1_000);
-  else if (state !== undefined) await controls.setStore(state as Parameters<Controls['setStore']>[0]);
+  if (state !== undefined) await controls.setStore(state as Parameters<Controls['setStore']>[0]);
   else if (name !== undefined) await controls.remove(name);
   else controls.stop();
   return true;
@@ -149,19 +133,23 @@ function clientOf(clients: ReadonlyMap<string, Client>, name: string): Client {
 
 const stanzasOf = (xml: string): Element[] => parse(`<all>${xml}</all>`).getChildElements();
 
-async function hear(client: Client, who: string, tell: (line: string) => void): Promise<Element> {
+/** A server asks for an acknowledgement when it likes. */
+async function readPastRequests(client: Client): Promise<Element | 'closed'> {
   const next = await client.next();
+  return next !== 'closed' && next.name === 'r' ? readPastRequests(client) : next;
+}
+
+async function hear(client: Client, who: string, tell: (line: string) => void): Promise<Element> {
+  const next = await readPastRequests(client);
   if (next === 'closed') throw new Error('but its stream is closed');
-  // The server asks when it likes.
-  if (next.name === 'r') return hear(client, who, tell);
   tell(`${who} ← ${next.toString()}`);
   return next;
 }
 
-async function receiveAll(client: Client, who: string, expected: Element[], tell: (line: string) => void): Promise<void> {
+async function receiveAll(next: () => Promise<Element>, expected: Element[]): Promise<void> {
   const missing = [...expected];
   while (missing.length > 0) {
-    const got = await hear(client, who, tell);
+    const got = await next();
     const index = missing.findIndex((candidate) => differenceOf(got, candidate) === undefined);
     if (index < 0) throw new Error(`but it receives ${got.toString()}\nand not one of\n${missing.map(String).join('\n')}`);
     missing.splice(index, 1);
@@ -172,8 +160,7 @@ let pings = 0;
 async function receiveNothing(client: Client, domain: string): Promise<void> {
   pings += 1;
   client.send(`<iq id="nothing-${pings}" to="${domain}" type="get"><ping xmlns="urn:xmpp:ping"/></iq>`);
-  let next = await client.next();
-  while (next !== 'closed' && next.name === 'r') next = await client.next();
+  const next = await readPastRequests(client);
   if (next === 'closed' || next.attrs.id !== `nothing-${pings}`) throw new Error(`but it receives ${next.toString()}`);
 }
 

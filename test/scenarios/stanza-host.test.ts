@@ -1,7 +1,8 @@
-/** Every scenario against a stanza host, unless its line `# Needs:` names a feature that is the embedder's. @module */
+/** Every scenario against a stanza host, unless its line `# Needs:` names a feature that is the embedder's, or it is
+ *  only for a whole server. @module */
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { StanzaHostWorld } from '../support/world/stanza-host.ts';
+import { hostFor, isForHosts } from './host.ts';
 import { readScenario, runScenario } from './scenario.ts';
 
 /** What neither a stanza host nor the guide's recipes have. */
@@ -9,10 +10,6 @@ const features = [
   ...['archive', 'blocking of stored messages', 'discovery', 'flexible retrieval', 'last activity'],
   ...['iq behind stored messages', 'privacy lists', 'private storage', 'push', 'rooms of the same server', 'vCards'],
 ];
-
-/** Scenarios about rooms get those of a whole server, as another domain. */
-const startFor = (text: string, isLate = false) =>
-  StanzaHostWorld.start({ isLate, hasWholeRooms: /^# Needs: (.*, )?rooms/m.test(text) });
 
 const scenarios = globSync(['*.txt', 'federated/*.txt'], { cwd: import.meta.dirname }).map((file) => {
   const text = readFileSync(`${import.meta.dirname}/${file}`, 'utf8');
@@ -25,8 +22,8 @@ describe.each([
   ['late', true],
 ])('scenarios, on a stanza host whose callbacks answer %s', (_, isLate) => {
   for (const { file, text, title, lines } of scenarios.filter(({ needs }) => needs.length === 0))
-    test(`${file}: ${title}`, async () => {
-      const world = await startFor(text, isLate);
+    test.runIf(isForHosts(text))(`${file}: ${title}`, async () => {
+      const world = await hostFor(text, isLate);
       await runScenario(lines, world);
       await world.dispose();
       expect(world.errors).toEqual([]);
@@ -36,7 +33,7 @@ describe.each([
 describe("scenarios that need an embedder's feature", () => {
   for (const { file, text, needs, lines } of scenarios.filter((each) => each.needs.length > 0))
     test(`${file} fails on a stanza host without ${needs.join(' and ')}`, async () => {
-      const world = await startFor(text);
+      const world = await hostFor(text);
       expect(features).toEqual(expect.arrayContaining(needs));
       await expect(runScenario(lines, world)).rejects.toThrow(/^line \d+/);
       await world.dispose();

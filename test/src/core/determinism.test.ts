@@ -4,8 +4,9 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Effect } from '../../../src/core/effect.ts';
 import { standardFeatures } from '../../../src/core/modules/features/all.ts';
-import type { Input } from '../../../src/core/input.ts';
+import type { AnyOrder, Input } from '../../../src/core/input.ts';
 import { createCore } from '../../../src/core/server.ts';
+import { tell } from '../../../src/core/traces/recording.ts';
 import { StreamReader } from '../../../src/core/xml/reader.ts';
 import { serialize } from '../../../src/core/xml/writer.ts';
 import { readScenario, runScenario } from '../../scenarios/scenario.ts';
@@ -15,7 +16,7 @@ const folder = join(import.meta.dirname, '../../scenarios');
 const scenarios = readdirSync(folder).filter((name) => name.endsWith('.txt'));
 
 /** An input as it was, whatever the core has done to its element since. */
-type Recorded = { readonly input: Input; readonly xml: string | undefined; readonly at: number };
+type Recorded = { readonly input: Input | AnyOrder; readonly xml: string | undefined; readonly at: number };
 
 test.each(scenarios)('core: %s, played again from its inputs, gives the same effects', async (name) => {
   const world = new InProcess();
@@ -25,9 +26,15 @@ test.each(scenarios)('core: %s, played again from its inputs, gives the same eff
     recorded.push({ input, at, xml: input.type === 'stream.element' ? serialize(input.element) : undefined });
     return step(input, at);
   };
+  const order = world.core.order.bind(world.core);
+  world.core.order = (input, at) => {
+    recorded.push({ input, at, xml: undefined });
+    return order(input, at);
+  };
   await runScenario(readScenario(readFileSync(join(folder, name), 'utf8')).lines, world);
   const again = createCore(worldConfig, standardFeatures);
-  const effects: Effect[] = recorded.flatMap(({ input, xml, at }) => again.step(xml === undefined ? input : { ...input, element: elementOf(xml) } as Input, at));
+  const effects: Effect[] = recorded.flatMap(({ input, xml, at }) =>
+    tell(again, xml === undefined ? input : ({ ...input, element: elementOf(xml) } as Input), at));
   expect(JSON.stringify(effects)).toBe(JSON.stringify(world.effects));
   expect(effects.length).toBeGreaterThan(10);
   await world.dispose();

@@ -136,7 +136,7 @@ export class Clustered extends InProcess {
   }
 
   /** Lets the timers run out whose names end so, several times over. */
-  async pass(ending: string, times = 1): Promise<void> {
+  async fireAll(ending: string, times = 1): Promise<void> {
     for (let time = 0; time < times; time += 1) {
       for (const timer of [...this.timers.keys()]) if (timer.endsWith(ending)) this.fire(timer);
       await this.settle();
@@ -175,7 +175,8 @@ export class Clustered extends InProcess {
     }
     if (told.type === 'timer.fired')
       return [[told.timer.replace(/ .*/s, ''), { ...told, timer: told.timer.replace(/^\S+ /, '') }]];
-    return (told.type === 'groups.changed' ? names : names.slice(0, 1)).map((name) => [name, told]);
+    const isForAll = told.type === 'groups.changed' || told.type === 'config.changed';
+    return (isForAll ? names : names.slice(0, 1)).map((name) => [name, told]);
   }
 
   #named(node: string, effect: Effect): Effect {

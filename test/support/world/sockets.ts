@@ -1,10 +1,11 @@
 /** A whole server behind real sockets: direct TLS on loopback, its data in memory, accounts by in-band
- *  registration, SASL PLAIN inside TLS. @module */
+ *  registration, SASL PLAIN inside TLS, a clock that stands still. @module */
 import { parseConfig } from '../../../src/config/config.ts';
 import type { Config } from '../../../src/config/config.ts';
 import type { RunningServer } from '../../../src/server/running-server.ts';
 import { startServer } from '../../../src/server/start.ts';
 import { Connection } from './connection.ts';
+import { ServerTime } from './server-time.ts';
 import { DOMAIN } from './world.ts';
 import type { Client, World } from './world.ts';
 
@@ -24,17 +25,20 @@ export function settingsOf(ports: readonly ('c2s' | 'c2sTls' | 'http' | 'https')
 export class Sockets implements World {
   readonly domains = { here: DOMAIN };
   readonly #server: RunningServer;
+  readonly #config: Config;
+  readonly #time: ServerTime;
   readonly #connections: Connection[] = [];
 
-  private constructor(server: RunningServer) {
-    this.#server = server;
+  private constructor(server: RunningServer, config: Config, time: ServerTime) {
+    [this.#server, this.#config, this.#time] = [server, config, time];
   }
 
   /** Scenarios are also played on a core alone, so `strangersMayAsk` is as in `worldConfig`.
    *  @param settings more of the configuration file */
   static async start(settings: object = {}): Promise<Sockets> {
     const file = { memory: true, openRegistration: true, strangersMayAsk: false, ...settings };
-    return new Sockets(await startServer(settingsOf(['c2sTls'], file), { log: quiet }));
+    const [config, time] = [settingsOf(['c2sTls'], file), new ServerTime()];
+    return new Sockets(await startServer(config, { log: quiet, time }), config, time);
   }
 
   async account(name: string): Promise<void> {
@@ -55,6 +59,14 @@ export class Sockets implements World {
     return clientAt(connection, await connection.logIn(name, password, resource));
   }
 
+  pass(ms: number): Promise<void> {
+    return this.#time.pass(ms);
+  }
+
+  letStrangersAsk(): Promise<void> {
+    return this.#server.reconfigure({ ...this.#config, strangersMayAsk: true });
+  }
+
   async dispose(): Promise<void> {
     for (const connection of this.#connections) connection.drop();
     await this.#server.stop();
@@ -62,6 +74,8 @@ export class Sockets implements World {
 
   async #open(): Promise<Connection> {
     const connection = await Connection.open(this.#server.addresses.c2sTls, 'tls');
+    // Nagle's algorithm would let a later line of another client overtake this one's.
+    connection.socket.setNoDelay();
     this.#connections.push(connection);
     return connection;
   }

@@ -7,8 +7,12 @@ interface Timer {
 }
 
 export class SteppedClock implements HubClock {
-  #now = Date.UTC(2026, 10, 23);
+  #now: number;
   readonly #timers = new Set<Timer>();
+
+  constructor(now = Date.UTC(2026, 10, 23)) {
+    this.#now = now;
+  }
 
   now(): number {
     return this.#now;

@@ -32,6 +32,10 @@ export interface World {
   logIn(name: string, place: Place): Promise<Client>;
   /** Logs in and binds a resource. */
   connect(name: string, resource: string | undefined, place: Place): Promise<Client>;
+  /** Waits until the server is at rest, and moves its clock. Worlds of two whole servers don't have this. */
+  pass?(ms: number): Promise<void>;
+  /** Turns the setting `strangersMayAsk` on, which scenarios begin without. Only one whole server has this. */
+  letStrangersAsk?(): Promise<void>;
   /** Breaks the connections between two servers. */
   cutWires?(): void;
   /** Only the worlds of test/scenarios/faults have this. */
@@ -41,7 +45,6 @@ export interface World {
 
 /** What happens to a server beside its clients. */
 export interface Controls {
-  pass(ms: number): Promise<void>;
   /** `hangs`: no call is answered. `is taken`: a newer process has it, and each write fails. `is late`: the next
    *  deletion of messages stays under way, while later calls pass it. `answers`: all that has waited is carried out. */
   setStore(state: 'hangs' | 'is taken' | 'is late' | 'answers'): Promise<void>;

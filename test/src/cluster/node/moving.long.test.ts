@@ -352,7 +352,7 @@ describe('a move', () => {
       const plain = await town.connect(juliet, 'plain');
       plain.send(`<presence/>${enter('plain')}${isSilent ? enter('plain', 'room@silent.localhost') : ''}`);
       await town.forget();
-      await town.move(1, 'n0', () => town.pass('hurry', Number(isSilent)));
+      await town.move(1, 'n0', () => town.fireAll('hurry', Number(isSilent)));
       await town.rest();
       expect(goodbyes(he)).toEqual([plain.jid, `${room}/plain`].sort());
       const last: Element[] = [];
@@ -373,7 +373,7 @@ describe('a move', () => {
     (await town.connect(nurse, 'deaf')).send('<presence/>');
     await town.settle();
     town.leave(0);
-    await town.pass('hurry', 4);
+    await town.fireAll('hurry', 4);
     expect(town.stateOf(0)).toBe('closed');
     town.give(0, 'n1');
     expect(messages(await town.come(nurse, 'hall', '<presence/>'))).toEqual(['1']);
@@ -394,7 +394,7 @@ describe('a move', () => {
       bot.say(
         `<message from="${name}.localhost" to="${nurse}@localhost" type="chat" id="late"><body>late</body></message>`,
       );
-      await town.pass('hurry', 4);
+      await town.fireAll('hurry', 4);
       town.give(0, 'n1');
       expect(messages(await town.come(nurse, 'hall', '<presence/>'))).toEqual(arrived);
     },
@@ -476,7 +476,7 @@ describe('a move that goes wrong ends as a death does (THEOREMS T11)', () => {
       await town.settle();
       // The node's other shard is taken first, and has to try again.
       await town.kill(victim);
-      await town.pass(' open');
+      await town.fireAll(' open');
       outcomes.add(await isResumed(people));
     }
     expect(outcomes.size).toBe(2);
@@ -487,7 +487,7 @@ describe('a move that goes wrong ends as a death does (THEOREMS T11)', () => {
       const people = await unread();
       disturb(people.town, (number) => number === failing && people.she.isDeaf);
       await people.town.moveOn(1);
-      await people.town.pass(' open');
+      await people.town.fireAll(' open');
       await isResumed(people);
     }
   });

@@ -78,7 +78,7 @@ describe('messages (THEOREMS T11, XEP-0198 §4)', () => {
     a.send(`${chat('1')}<r ${sm}/>`);
     expect(await all(a)).toEqual([]);
     world.isLost = () => false;
-    await world.pass('links', 4);
+    await world.fireAll('links', 4);
     expect([(await all(a)).map(({ attrs }) => attrs.h), await heard(b)]).toEqual([['2'], ['1']]);
   });
 
@@ -102,10 +102,10 @@ describe('messages (THEOREMS T11, XEP-0198 §4)', () => {
     a.send(chat('1'));
     await all(b);
     b.send(`<a ${sm} h="2"/>`);
-    await world.pass('unreceived', 3);
+    await world.fireAll('unreceived', 3);
     world.now += 1_500;
     a.send(chat('2'));
-    await world.pass('unreceived', 3);
+    await world.fireAll('unreceived', 3);
     await world.kill('n1');
     expect(await heard(await comeBack(world, recipient))).toEqual(['2']);
   });
@@ -116,7 +116,7 @@ describe('messages (THEOREMS T11, XEP-0198 §4)', () => {
     await all(b);
     b.send(`<a ${sm} h="2"/>`);
     await all(b);
-    await world.pass('unreceived', 1);
+    await world.fireAll('unreceived', 1);
     await world.kill('n1');
     expect(await heard(await comeBack(world, recipient))).toEqual([]);
   });
@@ -199,7 +199,7 @@ describe('the node with the socket', () => {
     await expect(world.logIn(sender)).rejects.toThrow('nothing more');
     world.tell('n1', { type: 'password.changed', account: `${sender}@localhost` as BareJid });
     world.isLost = () => false;
-    await world.pass('links', 4);
+    await world.fireAll('links', 4);
     expect(world.effects).toContainEqual({ type: 'disconnect', stream: 's3' });
     expect(world.effects.filter((effect) => effect.type === 'trust' && effect.stream === 's3')).toEqual([]);
   });

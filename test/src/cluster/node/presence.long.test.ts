@@ -30,7 +30,7 @@ describe('presence', () => {
     juliet.send('<presence type="unavailable"/>');
     const heard = await say(romeo, blocking('juliet@localhost', 'unblock'));
     world.isLost = () => false;
-    await world.pass('links', 30);
+    await world.fireAll('links', 30);
     expect(presenceIn([...heard, ...(await all(romeo))])).toEqual([]);
   });
 

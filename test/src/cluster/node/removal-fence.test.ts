@@ -46,7 +46,7 @@ async function removing() {
     /** The other homes ask whether the removal goes on; the store answers first, if an answer is given. */
     check(answer?: typeof outcome) {
       outcome = answer;
-      return world.pass(`fence ${account}`);
+      return world.fireAll(`fence ${account}`);
     },
   };
 }

@@ -34,7 +34,7 @@ test('what has not left the edge, what was on its way there and what comes meanw
   phone.drop();
   await chat('3');
   world.isLost = () => false;
-  await world.pass('links', 4);
+  await world.fireAll('links', 4);
   expect(await atNextLogin()).toEqual(['1', '2', '3']);
 });
 
