@@ -1,6 +1,8 @@
 /** Which view is shown: the part of the address behind `#` says it, so that each can be linked to. A view is loaded
  *  when it is first looked at. @module */
+import { decoded } from './shared/address.js';
 import { h } from './shared/dom.js';
+import { onClick } from './shared/double-click.js';
 import { onListKey } from './shared/keys.js';
 
 /** @import { Citation } from './shared/citation.js' */
@@ -45,7 +47,7 @@ async function show() {
   const [, wanted = '', ...rest] = location.hash.split('/');
   const next = Object.hasOwn(views, wanted) ? wanted : firstView;
   // Play reads its run itself (play-address.js).
-  const part = decodeURIComponent(rest.join('/').replace(/\?run=.*/, ''));
+  const part = decoded(rest.join('/').replace(/\?run=.*/, ''));
   if (next === name && shown.follow !== undefined) return shown.follow(part);
   turn += 1;
   const mine = turn;
@@ -68,6 +70,7 @@ document.querySelector('.skip')?.addEventListener('click', (event) => {
   event.preventDefault();
   main.focus();
 });
+addEventListener('click', onClick, { capture: true });
 addEventListener('keydown', (event) => onListKey(event, main));
 // A section that is cited opens at the side, whatever the view.
 addEventListener('cite', async (event) => (await import('./shared/sections.js')).openSection(/** @type {CustomEvent<Citation>} */ (event).detail));

@@ -96,6 +96,16 @@ describe.runIf(isInstalled)('the views of the inspector', () => {
     await (await shared(page)).locator('.play-why .fate', { hasText: 'delivered' }).waitFor();
   });
 
+  test('each view opens at an address with a lone %', async () => {
+    const page = await open(`${address}#/guarantees/room/waystate/1/hand/%`);
+    await page.getByRole('alert').getByText('in this address').waitFor();
+    for (const view of ['machines', 'theorems', 'play']) {
+      await page.goto(`${address}#/${view}/100%`);
+      await page.locator(`[data-view="${view}"][aria-current]`).waitFor({ state: 'attached' });
+    }
+    expect(await page.getByText('The page has failed').count()).toBe(0);
+  });
+
   test.each(['play/route?run=%5B%2', 'play/server?run=[{"do":"fly"}]', 'guarantees/room/waystate/1/hand/Tybalt.close'])(
     'the damaged run in %s is refused',
     async (part) => {

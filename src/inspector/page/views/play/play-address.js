@@ -1,5 +1,6 @@
 /** A run in the page's address, as JSON: `#/play/route?run=["answer.owed"]`. It can be shared, and it is played again
  *  when a save has changed the machines. @module */
+import { decoded } from '../../shared/address.js';
 
 const MARK = '?run=';
 /** Bounds the work that somebody else's link can ask for. */
@@ -19,7 +20,7 @@ export function rememberedRun(isStep) {
   const [, text] = location.hash.split(MARK);
   if (text === undefined) return undefined;
   try {
-    const steps = JSON.parse(decodeURIComponent(text));
+    const steps = JSON.parse(decoded(text));
     if (steps.length <= MOST_STEPS && steps.every(isStep)) return steps;
   } catch {
     // A link that was cut short gets the same answer as one with a wrong step.
