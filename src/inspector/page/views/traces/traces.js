@@ -2,6 +2,7 @@
  *  address, so that a step is a link. A trace with a story opens as that: `#/traces/ID/story/2`. Not here: the story
  *  (../guarantees/failure.js), the viewer of all steps (viewer.js), the reader (trace.js). @module */
 import { comparePage } from './compare.js';
+import { decoded } from '../../shared/address.js';
 import { h } from '../../shared/dom.js';
 import { machines } from '../../shared/sheets.js';
 import { TraceFault, storyIn } from './trace.js';
@@ -139,15 +140,6 @@ async function storyPage(timeline, id) {
   const heading = h('h1.story-head', { tabindex: '-1' }, theorem ? `A failure in ${actions}` : title);
   const isStory = /** @type {const} */ (true);
   return { element: h('div', {}, heading, element), isStory, go, leave: () => leaving.abort() };
-}
-
-/** What is no encoding stands for itself. @param {string} segment */
-function decoded(segment) {
-  try {
-    return decodeURIComponent(segment);
-  } catch {
-    return segment;
-  }
 }
 
 /** Opens a trace that another view has made.
