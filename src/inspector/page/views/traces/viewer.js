@@ -167,4 +167,4 @@ function sequenceOf(timeline, sheets) {
 }
 
 /** @type {Readonly<Record<string, string>>} */
-const kindNames = { session: 'recorded on a live server', random: 'found by a property test', simulation: 'found by the simulator', explorer: 'found by the explorer', watched: 'recorded by the inspector' };
+const kindNames = { session: 'the record of a whole server', random: 'found by a property test', simulation: 'found by the simulator', explorer: 'found by the explorer', watched: 'recorded by the inspector' };
