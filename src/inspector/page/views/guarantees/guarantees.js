@@ -1,7 +1,7 @@
 /** The view Guarantees: two users on two servers, played step by step under Waystate's rule and Openfire's. The address
  *  has the case, the rule and the step: `#/guarantees/room/openfire/3`. While somebody plays by hand, `/hand`
- *  follows, and then any steps of their own, as in `/Juliet.close`. In a checkout, a failing run of the checks is one
- *  more case: `#/guarantees/refutation/ID/2`.
+ *  follows, or `/hand.Romeo` for his machines, and then any steps of their own, as in `/Juliet.close`. In a checkout, a
+ *  failing run of the checks is one more case: `#/guarantees/refutation/ID/2`.
  *  Not here: the servers (src/inspector/play/guarantees). @module */
 import { resourceDiagrams } from '../../resource/diagrams.js';
 import { h } from '../../shared/dom.js';
@@ -142,7 +142,7 @@ function screenOf(code, sheets, signal) {
 
   /** @param {string} part of the address */
   async function open(part) {
-    const [id, rule = '', at = '', hand, ...own] = part.split('/');
+    const [id, rule = '', at = '', hand = '', ...own] = part.split('/');
     opening.abort();
     const opened = AbortSignal.any([signal, (opening = new AbortController()).signal]);
     if (id === REFUTATION && (await openRefutation(rule, at, opened))) return;
@@ -155,10 +155,10 @@ function screenOf(code, sheets, signal) {
     if (!body.contains(stage)) body.replaceChildren(...ofCase);
     refuted.ariaPressed = 'false';
     byHand.hidden = false;
-    view.isByHand = hand === 'hand';
+    view.isByHand = hand.split('.')[0] === 'hand';
     view.rule = rule === 'openfire' ? rule : 'waystate';
     view.at = Math.min(played.steps.length, stepIn(at) ?? Infinity);
-    view.whose = 'Juliet';
+    view.whose = hand === 'hand.Romeo' ? 'Romeo' : 'Juliet';
     show();
     if (own.length > 0 && shared === undefined) warn('The steps in this address can’t be played.');
   }
@@ -186,7 +186,7 @@ function screenOf(code, sheets, signal) {
 
   function remember() {
     const own = code.cases.includes(played) ? [] : played.steps.map((step) => step.join('.'));
-    const hand = view.isByHand || own.length > 0 ? ['hand', ...own] : [];
+    const hand = view.isByHand || own.length > 0 ? [view.whose === 'Romeo' ? 'hand.Romeo' : 'hand', ...own] : [];
     history.replaceState(null, '', ['#/guarantees', played.id, view.rule, view.at, ...hand].join('/'));
   }
 
