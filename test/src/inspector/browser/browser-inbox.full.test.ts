@@ -5,7 +5,7 @@ import { lookedAt, person } from '../looking.ts';
 import { browsing, isInstalled, showDetails } from './browsing.ts';
 
 describe.runIf(isInstalled)('an inbox, in a browser', () => {
-  const { open, complaints, picture } = browsing();
+  const { open, check, complaints, picture } = browsing();
   let server: RunningServer;
   beforeEach(async () => {
     ({ server } = await lookedAt());
@@ -41,6 +41,23 @@ describe.runIf(isInstalled)('an inbox, in a browser', () => {
     await page.locator('svg [data-event="copy.lost"]').first().waitFor({ state: 'attached' });
     await picture(page, 'inbox-diagram');
     expect(complaints).toEqual([]);
+  });
+
+  test('at 1280 pixels the name of a session with a backlog stays on one line', async () => {
+    const romeo = await person(server, 'romeo', 'orchard');
+    const phone = await person(server, 'juliet', 'phone');
+    await phone.send("<presence/><enable xmlns='urn:xmpp:sm:3' resume='true'/>").hears('<enabled');
+    romeo.send("<message to='juliet@localhost' type='chat'><body>Lady</body></message>");
+    await phone.hears('Lady');
+    const page = await open(server.inspector ?? '');
+    const name = page.locator('.row', { hasText: '1 waiting' }).getByRole('link', { name: 'juliet@localhost/phone' });
+    await name.click();
+    await page.locator('.live.has-open .row.is-open').waitFor();
+    await check(page, 'backlog', false);
+    const other = page.locator('.row').getByRole('link', { name: 'romeo@localhost/orchard' });
+    const [height, usual] = [(await name.boundingBox())?.height, (await other.boundingBox())?.height];
+    expect(height).toBe(usual);
+    expect(height).toBeLessThan(30);
   });
 
   test('Play shows what waits for a client whose line is cut', async () => {
