@@ -4,7 +4,8 @@
 import { memoryStore } from '../stores/memory/memory.ts';
 import { Feed } from './http/feed.ts';
 import type { Act } from './play/acts.ts';
-import { PlayServer, room } from './play/server.ts';
+import { room } from './play/buttons.ts';
+import { PlayServer } from './play/server.ts';
 import { Recorder } from './record/recorder.ts';
 
 const [juliet, romeo, nurse] = ['juliet/balcony', 'romeo/orchard', 'nurse/chamber'] as const;

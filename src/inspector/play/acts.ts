@@ -6,7 +6,8 @@ import type { Taken } from './play.ts';
 export type Act =
   /** `mayReturn`: its session outlives its connection (XEP-0198). */
   | { readonly do: 'connect'; readonly who: string; readonly mayReturn: boolean }
-  | { readonly do: 'send'; readonly who: string; readonly xml: string }
+  /** `isTyped`: the visitor has written the XML, and no button. */
+  | { readonly do: 'send'; readonly who: string; readonly xml: string; readonly isTyped?: boolean }
   /** Enters the room; who makes it takes it as it is, so that others can enter. */
   | { readonly do: 'enter'; readonly who: string }
   | { readonly do: 'close'; readonly who: string }
@@ -18,6 +19,16 @@ export type Act =
 export interface Line {
   readonly turn: number;
   readonly way: 'said' | 'heard';
+  readonly xml: string;
+}
+
+/** What has happened on one connection. */
+export interface Occurrence {
+  readonly at: number;
+  readonly who: string;
+  readonly stream: string;
+  readonly what: 'connects' | 'logs in' | 'is cut off' | Line['way'];
+  /** What was said or heard. */
   readonly xml: string;
 }
 

@@ -1,133 +1,149 @@
-/** What was played with a whole server, as a scenario that can be run (docs/reference/scenarios.md). Not here: how a
- *  stanza is written in one (cast.ts), tests of machines (test-text.ts). @module */
+/** What was played with a whole server, as a scenario that can be run (docs/reference/scenarios.md): all that happened
+ *  on the connections, in its order and at its times. Not here: how a stanza is written in one (cast.ts), tests of
+ *  machines (test-text.ts). @module */
 import { Element, parse } from 'ltx';
 import { parseJid } from '../../core/stanzas/jid.ts';
-import { CLOSING_TAG, elementOf } from '../../core/traces/stanza-words.ts';
+import { CLOSING_TAG } from '../../core/traces/stanza-words.ts';
 import { REDACTED } from '../../core/watching/redaction.ts';
+import { NS } from '../../core/xml/namespaces.ts';
 import { elementNameOf } from '../../core/xml/start-tag.ts';
 import { Cast } from '../views/cast.ts';
-import type { Act, Client, Line, Turn } from './acts.ts';
+import type { Occurrence, Turn } from './acts.ts';
+import { elementsIn } from './client-xml.ts';
 
-/** Elements whose names the server makes anew each time. */
-const passing: ReadonlySet<string> = new Set(['urn:xmpp:sid:0', 'urn:xmpp:occupant-id:0']);
+/** The name under which the page saves a scenario, and how that file is run. */
+export const savedScenario = {
+  file: 'played.txt',
+  place: 'Put played.txt into test/scenarios of a checkout of Waystate, and run:',
+  command: 'npx vitest run test/scenarios -t played.txt',
+} as const;
 
 /** The clients that have connected, in order. */
 export const clientsOf = (turns: readonly Pick<Turn, 'act'>[]): readonly string[] => [
   ...new Set(turns.flatMap(({ act }) => (act.do === 'connect' ? [act.who] : []))),
 ];
 
-/** The text of the scenario. */
-export function scenarioOf(turns: readonly Pick<Turn, 'act' | 'number'>[], clients: readonly Client[]): string {
-  const cast = new Cast('localhost');
-  const names = new Map(
-    clients.flatMap(({ who }) => {
-      const jid = parseJid(who.replace('/', '@localhost/'));
-      return jid === undefined ? [] : [[who, cast.enter(jid)]];
-    }),
-  );
-  const given = new Set(
-    clients.flatMap(({ lines: all }) => all.flatMap(({ way, xml }) => (way === 'said' ? idsIn(elementOf(xml)) : []))),
-  );
-  const lines = turns.flatMap(({ act, number }) => [
-    ...openingOf(act, names),
-    ...clients
-      .toSorted((a, b) => Number(isBy(act, b)) - Number(isBy(act, a)))
-      .flatMap(({ who, lines: said }) =>
-        dialogueOf(
-          names.get(who) ?? who,
-          said.filter(({ turn }) => turn === number),
-          (xml) => cast.expected(lasting(parse(xml), given)),
-          cast,
-        ),
-      ),
-  ]);
+/** The text of the scenario.
+ *  @param start the time before the first turn */
+export function scenarioOf(turns: readonly Turn[], history: readonly Occurrence[], start: number): string {
+  const dialogue = new Dialogue(start);
+  for (const occurrence of history) dialogue.add(occurrence);
+  const isTyped = turns.some(({ act }) => act.do === 'send' && act.isTyped === true);
+  const hasRoom = history.some(({ xml }) => xml.includes('rooms.localhost'));
+  const isReplaced = turns.some(({ taken }) => taken.some(({ event }) => event.type === 'resource.replaced'));
+  // Typed XML can ask for any feature, and a stanza host has only those of its embedder. Its rooms are another
+  // domain's, whose answer to a replaced session comes late.
+  const isForHosts = !isTyped && !(hasRoom && isReplaced);
   return [
     `# What was played by hand: ${clientsOf(turns).join(', ')}`,
-    ...[...cast.accounts].map((account) => `account ${account}`),
-    ...lines,
+    ...(!isForHosts ? ['# Only on a whole server'] : hasRoom ? ['# Needs: rooms'] : []),
+    `# ${savedScenario.place}`,
+    `#   ${savedScenario.command}`,
+    ...(isTyped ? ['strangers may ask'] : []),
+    ...dialogue.end(),
     '',
   ].join('\n');
 }
 
-const isBy = (act: Act, { who }: Client): boolean => 'who' in act && act.who === who;
+class Dialogue {
+  readonly #cast = new Cast('localhost');
+  readonly #lines: string[] = [];
+  /** The name of each connection in the scenario, by its stream. */
+  readonly #names = new Map<string, string>();
+  readonly #accounts = new Set<string>();
+  /** The connection that was given each resumption id, which differs from run to run. */
+  readonly #sessions = new Map<string, string>();
+  /** The ids that clients have given; the server's own are others each time. */
+  readonly #given = new Set<string>();
+  /** What each connection has heard since the last act of any. */
+  readonly #heard = new Map<string, string[]>();
+  #now: number;
 
-/** The scenario's lines for an act, apart from its stanzas. */
-function openingOf(act: Act, names: Map<string, string>): readonly string[] {
-  if (act.do === 'wait') return [`# ${act.ms / 1000} s pass here. A scenario has no line for that.`];
-  const name = names.get(act.who) ?? act.who;
-  switch (act.do) {
-    case 'connect':
-      return [`${name} connects`];
-    case 'close':
-      return [`${name} closes`];
-    case 'cut':
-      return [`${name} is cut off`];
-    case 'return': {
-      const again = `${name.replace(/#.*/, '')}#${Number(/#(\d+)/.exec(name)?.[1] ?? 1) + 1}`;
-      names.set(act.who, again);
-      return [`${again} logs in`];
+  constructor(start: number) {
+    this.#now = start;
+  }
+
+  add(occurrence: Occurrence): void {
+    const { at, what, xml } = occurrence;
+    // The runner reads past a request for an acknowledgement.
+    if (what === 'heard' && elementNameOf(xml) === 'r') return;
+    if (at > this.#now)
+      this.#write(at - this.#now === 1000 ? '1 second passes' : `${(at - this.#now) / 1000} seconds pass`);
+    this.#now = at;
+    const name = this.#names.getOrInsertComputed(occurrence.stream, () => this.#nameFor(occurrence.who));
+    if (what === 'heard') this.#heard.getOrInsert(name, []).push(xml);
+    else if (what !== 'said') this.#write(`${name} ${what}`);
+    else if (xml === CLOSING_TAG) this.#write(`${name} closes`);
+    else {
+      this.#write(`${name} sends`);
+      this.#lines.push(...elementsIn(xml).map((element) => `  ${this.#sent(element)}`));
     }
-    default:
-      return [];
   }
-}
 
-/** What one client says and hears in a turn. */
-function dialogueOf(
-  name: string,
-  lines: readonly Line[],
-  expected: (xml: string) => string,
-  cast: Cast,
-): readonly string[] {
-  const written: string[] = [];
-  let last = '';
-  const write = (what: string, xml: string): void => {
-    if (last !== what) written.push(`${name} ${what}`);
-    last = what;
-    written.push(`  ${xml}`);
-  };
-  // The runner of scenarios acknowledges by itself.
-  for (const { way, xml } of lines.filter((line) => !isCounting(line))) {
-    if (xml === CLOSING_TAG) written.push(...(way === 'heard' ? [`${name} is closed`] : []));
-    else if (isOfStream(xml)) written.push(`# ${name} hears ${xml}`);
-    else if (way === 'said') write('sends', sentOf(name, parse(xml), cast));
-    else write(orderOf(lines), expected(xml));
+  end(): readonly string[] {
+    this.#write();
+    return this.#lines;
   }
-  return written;
-}
 
-/** Whether an element is a request for an acknowledgement, or an acknowledgement. */
-const isCounting = ({ way, xml }: Line): boolean => elementNameOf(xml) === (way === 'heard' ? 'r' : 'a');
+  /** Names a new connection. An account begins with its first one, since what was sent to it before has come back. */
+  #nameFor(who: string): string {
+    const jid = parseJid(who.replace('/', '@localhost/'));
+    if (jid === undefined) throw new Error(`${who} is no name of a client.`);
+    const [account, client] = [this.#cast.account(jid), this.#cast.enter(jid)];
+    if (!this.#accounts.has(account)) this.#write(`account ${account}`);
+    this.#accounts.add(account);
+    const former = [...this.#names.values()].filter((name) => name.split('#')[0] === client).length;
+    return former === 0 ? client : `${client}#${former + 1}`;
+  }
 
-/** Whether an element is the stream's own, such as a stream error. */
-const isOfStream = (xml: string): boolean => elementNameOf(xml).startsWith('stream:');
+  /** Writes lines, behind all that was heard before them. */
+  #write(...lines: readonly string[]): void {
+    for (const [name, heard] of this.#heard) {
+      const elements = heard.filter((xml) => xml !== CLOSING_TAG).map((xml) => parse(xml));
+      // Only the stanzas of one sender have an order.
+      const order = new Set(elements.map(({ attrs }) => attrs.from)).size > 1 ? ' in any order' : '';
+      if (elements.length > 0) this.#lines.push(`${name} receives${order}`);
+      this.#lines.push(...elements.map((element) => `  ${this.#expected(name, element)}`));
+      if (heard.includes(CLOSING_TAG)) this.#lines.push(`${name} is closed`);
+    }
+    this.#heard.clear();
+    this.#lines.push(...lines);
+  }
 
-/** Stanzas of several senders come in whatever order. */
-function orderOf(lines: readonly Line[]): string {
-  const heard = lines.filter(({ way, xml }) => way === 'heard' && elementNameOf(xml) !== '' && !isOfStream(xml));
-  const senders = new Set(heard.map(({ xml }) => parse(xml).attrs.from));
-  return senders.size > 1 ? 'receives in any order' : 'receives';
-}
+  #sent(element: Element): string {
+    for (const id of idsIn(element)) this.#given.add(id);
+    const owner = element.name === 'resume' ? this.#sessions.get(element.attrs.previd ?? '') : undefined;
+    if (owner === undefined) return this.#cast.sent(element);
+    return new Element('resume', { ...element.attrs, previd: `{session of ${owner}}` }).toString();
+  }
 
-/** What a client sends. A resumption id differs from run to run, so the scenario names the former session. */
-function sentOf(name: string, element: Element, cast: Cast): string {
-  if (element.name !== 'resume') return cast.sent(element);
-  const former = name.replace(/#(\d+)/, (_, number: string) => (number === '2' ? '' : `#${Number(number) - 1}`));
-  return new Element('resume', { ...element.attrs, previd: `{session of ${former}}` }).toString();
+  #expected(name: string, element: Element): string {
+    if (element.name === 'enabled') this.#sessions.set(element.attrs.id ?? '', name);
+    return this.#cast.expected(lasting(element, this.#given));
+  }
 }
 
 /** The ids of an element and of all elements in it. */
-const idsIn = (element: Element | string | undefined): readonly string[] =>
-  typeof element === 'object' ? [element.attrs.id ?? [], ...element.children.map(idsIn)].flat() : [];
+const idsIn = (element: Element): readonly string[] =>
+  [element.attrs.id ?? [], ...element.getChildElements().map(idsIn)].flat();
 
-/** A stanza without the values that differ from run to run.
- *  @param given the ids that clients have given; the server's own are others each time */
+/** Namespaces of elements whose ids the server makes anew each time. */
+const passing: ReadonlySet<string> = new Set(['urn:xmpp:sid:0', 'urn:xmpp:occupant-id:0']);
+
+/** An element without what differs from run to run, or between the servers that run scenarios. */
 function lasting(element: Element, given: ReadonlySet<string>): Element {
-  const copy = new Element(element.name, { ...element.attrs });
+  if (element.is('time', NS.time)) return new Element('time', { xmlns: NS.time });
+  const attrs = Object.entries(element.attrs).filter(([name]) => !name.startsWith('xmlns:'));
+  const copy = new Element(element.name, Object.fromEntries(attrs));
   for (const name of ['id', 'previd'])
     if (copy.attrs[name] !== undefined && !given.has(copy.attrs[name])) copy.attrs[name] = REDACTED;
-  copy.children = element.children.filter(
-    (child) => typeof child === 'string' || !passing.has(child.attrs.xmlns ?? ''),
-  );
+  // A server that says goodbye in place of a room leaves the real JID out.
+  if (element.is('item', NS.mucUser)) delete copy.attrs['jid'];
+  // Each server has its own words for a delay and for an error.
+  for (const child of element.is('delay', NS.delay) ? [] : element.children) {
+    if (typeof child === 'string') copy.t(child);
+    else if (!passing.has(child.attrs.xmlns ?? '') && !(element.getName() === 'error' && child.name === 'text'))
+      copy.cnode(lasting(child, given));
+  }
   return copy;
 }

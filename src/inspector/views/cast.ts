@@ -87,7 +87,7 @@ export class Cast {
     const copy = new Element(element.name, Object.fromEntries(Object.entries(element.attrs as Record<string, string>).map(([name, value]) => [name, attribute(name, value)])));
     for (const child of element.children) {
       if (typeof child !== 'string') copy.cnode(this.#copy(child, attribute, text));
-      else if (child.trim() !== '') copy.t(text(child));
+      else if (child.trim() !== '' || element.children.length === 1) copy.t(text(child));
     }
     return copy;
   }
@@ -105,8 +105,10 @@ export class Cast {
   }
 }
 
-/** Stands for the brace before a client's name, which is none of the stanza's own. */
-const opening = '\uE000';
+/** Stands for the brace before a client's name, which is none of the stanza's own: no XML has a lone surrogate. */
+const opening = '\uD800';
 
 /** One line, in which nothing means anything to the reader of scenarios that it does not mean here. */
-const lineOf = (element: Element): string => serialize(element).replaceAll('{', '&#123;').replaceAll(opening, '{').replaceAll('\n', '&#10;').replaceAll('\r', '&#13;');
+const lineOf = (element: Element): string =>
+  serialize(element).replaceAll('{', '&#123;').replace(/\uD800/gu, '{')
+    .replaceAll('\n', '&#10;').replaceAll('\r', '&#13;');

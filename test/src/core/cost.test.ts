@@ -2,7 +2,8 @@
  *  somebody has added, and is to be justified where it is pinned. Not here: time (test/bench). @module */
 import { expect, test } from 'vitest';
 import type { Core } from '../../../src/core/server.ts';
-import { PlayServer, room } from '../../../src/inspector/play/server.ts';
+import { room } from '../../../src/inspector/play/buttons.ts';
+import { PlayServer } from '../../../src/inspector/play/server.ts';
 import type { Act } from '../../../src/inspector/play/acts.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 

@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { escapeXML } from 'ltx';
 import { contents, presences, requests, roomCommands } from '../../../properties/simulator/client/stanzas.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { readerLimits } from '../../../src/inspector/play/server.ts';
+import { readerLimits } from '../../../src/inspector/play/client-xml.ts';
 import { accepted, character, payload, text } from '../../src/core/xml/payloads.ts';
 import { header } from '../../src/core/xml/streams.ts';
 

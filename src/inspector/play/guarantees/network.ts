@@ -6,7 +6,7 @@ import type { Effect } from '../../../core/effect.ts';
 import type { Channel, Input, StreamId } from '../../../core/input.ts';
 import { NS } from '../../../core/xml/namespaces.ts';
 import { StreamReader } from '../../../core/xml/reader.ts';
-import { readerLimits } from '../server.ts';
+import { readerLimits } from '../client-xml.ts';
 
 interface Packet {
   /** The domain of the receiving server. */

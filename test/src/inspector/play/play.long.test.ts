@@ -1,5 +1,5 @@
 /** What can be played on the page, without the page: machines and a whole server; and what is kept of it comes true
- *  when it is run. @module */
+ *  when it is run. Not here: saved scenarios (saved.long.test.ts). @module */
 import { describe, expect, test } from 'vitest';
 import * as machines from '../../../../machines/index.ts';
 import { decodeTrace } from '../../../../src/core/traces/trace.ts';
@@ -8,8 +8,6 @@ import type { Act } from '../../../../src/inspector/play/acts.ts';
 import { Play, playables, testOf } from '../../../../src/inspector/play/machines.ts';
 import { PlayServer } from '../../../../src/inspector/play/server.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
-import { readScenario, runScenario } from '../../../scenarios/scenario.ts';
-import { InProcess } from '../../../support/world/in-process.ts';
 
 const juliet = 'juliet/balcony';
 const romeo = 'romeo/orchard';
@@ -144,15 +142,6 @@ test("a client that can't act is refused in a sentence", async () => {
 });
 
 describe.each(ways)('a whole server that is played by hand: %s', (_name, acts) => {
-  test('its scenario comes true on another server', async () => {
-    const world = new InProcess();
-    const text = (await played(acts)).scenario();
-    await runScenario(readScenario(text).lines, world).catch((error: unknown) => {
-      throw new Error(`${String(error)}\n${text}`);
-    });
-    await world.dispose();
-  });
-
   test('its trace can be read, and played again step by step', async () => {
     const trace = decodeTrace((await played(acts)).trace());
     expect([...replaySession(trace)]).toEqual(trace.steps);

@@ -1,7 +1,7 @@
 /** A whole server on the page: its clients side by side, each with what it can do and what it has heard; what each act
  *  led to, and why each message went where it went. Not here: one client (play-client.js), the server
  *  (src/inspector/play/server.ts). @module */
-import { h, setText } from '../../shared/dom.js';
+import { h, keyed, setText } from '../../shared/dom.js';
 import { inboxPart } from '../../shared/inbox.js';
 import { rememberedRun, rememberRun } from './play-address.js';
 import { clientView } from './play-client.js';
@@ -13,30 +13,22 @@ import { turnItem } from './play-turn.js';
 /** @import { PlayServer } from '../../../play/server.ts' */
 /** @import { Board } from '../../shared/view.js' */
 
-/** Who is there at the beginning: connected, and without presence. @type {readonly Act[]} */
-const beginning = [
-  { do: 'connect', who: 'juliet/balcony', mayReturn: false },
-  { do: 'connect', who: 'romeo/orchard', mayReturn: false },
-];
 /** What the article has found, in words. */
 const found =
   "Romeo is connected and has sent no presence. Juliet's message reaches him all the same: "
   + 'presence has no part in whether a message is delivered. The list gives the reasons.';
-/** Somebody who has sent no presence gets a message. @type {readonly Act[]} */
-const finding = [
-  ...beginning,
-  {
-    do: 'send',
-    who: 'juliet/balcony',
-    xml: '<message to="romeo@localhost" type="chat" id="m1"><body>Wherefore art thou Romeo?</body></message>',
-  },
-];
+/** Somebody who has sent no presence gets a message. @type {Act} */
+const finding = {
+  do: 'send',
+  who: 'juliet/balcony',
+  xml: '<message to="romeo@localhost" type="chat" id="m1"><body>Wherefore art thou Romeo?</body></message>',
+};
 
 const LONGEST_WAIT_MS = 2 ** 31;
 
 /** Whether a step of an address is an act. @param {Record<string, unknown>} step */
 function isAct({ do: kind, who, xml, ms }) {
-  if (kind === 'wait') return typeof ms === 'number' && ms >= 0 && ms <= LONGEST_WAIT_MS;
+  if (kind === 'wait') return typeof ms === 'number' && Number.isInteger(ms) && ms >= 0 && ms <= LONGEST_WAIT_MS;
   const isKnown = kind === 'send' ? typeof xml === 'string' : /^(connect|enter|close|cut|return)$/.test(String(kind));
   return isKnown && typeof who === 'string';
 }
@@ -45,13 +37,14 @@ function isAct({ do: kind, who, xml, ms }) {
  *  @returns {Promise<Board>} */
 export async function wholeServer() {
   const code = await serverCode();
+  const { beginning, savedScenario } = code;
   const start = Date.now();
   /** @type {PlayServer} */
   let server;
   /** What the visitor does waits for what was done before. @type {Promise<unknown>} */
   let busy = Promise.resolve();
-  /** @type {Map<string, ReturnType<typeof clientView>>} */
-  let views = new Map();
+  /** The cards outlive a replay, and with them what was typed. @type {Map<string, ReturnType<typeof clientView>>} */
+  const views = new Map();
 
   const note = h('p.note', { role: 'status', hidden: true });
   const fault = h('p.fault', { role: 'alert', hidden: true });
@@ -65,26 +58,23 @@ export async function wholeServer() {
     { role: 'group', 'aria-label': 'The way' },
     h(
       'button.primary',
-      { type: 'button', title: 'Somebody without presence gets a message', click: () => replay(finding, found) },
+      {
+        type: 'button',
+        title: 'Somebody without presence gets a message',
+        click: () => replay([...beginning, finding], found),
+      },
       'Show delivery without presence',
     ),
     back,
     h('button', { type: 'button', click: () => replay(beginning) }, 'Start again'),
   );
   const time = h('output', {});
-  const timer = h('button', { type: 'button', click: () => act({ do: 'wait', ms: server.nextTimer?.inMs ?? 0 }) });
+  const waits = h('span.play-waits', {});
   const clock = h(
     'div.tools.play-clock',
     { role: 'group', 'aria-label': 'The clock' },
     h('span', {}, 'Clock ', time),
-    ...[1, 10, 600].map((seconds) =>
-      h(
-        'button',
-        { type: 'button', click: () => act({ do: 'wait', ms: seconds * 1000 }) },
-        seconds < 60 ? `+${seconds} s` : `+${seconds / 60} min`,
-      ),
-    ),
-    timer,
+    waits,
   );
   const name = h('input', {
     value: 'nurse/chamber',
@@ -97,7 +87,7 @@ export async function wholeServer() {
     {
       submit: (/** @type {SubmitEvent} */ event) => {
         event.preventDefault();
-        act({ do: 'connect', who: name.value.trim(), mayReturn: false });
+        act(code.connecting(name.value));
       },
     },
     name,
@@ -108,7 +98,7 @@ export async function wholeServer() {
   const turns = h('ol.play-turns', { 'aria-label': 'What happened, the last first' });
   const save = saving(
     [
-      { title: 'scenario', file: () => 'played.txt', text: () => server.scenario() },
+      { title: 'scenario', file: () => savedScenario.file, text: () => server.scenario() },
       { title: 'trace', file: () => 'played.jsonl', text: () => server.trace() },
     ],
     h(
@@ -120,6 +110,7 @@ export async function wholeServer() {
       'Open in the viewer',
     ),
   );
+  save.element.append(h('p.hint', {}, `${savedScenario.place} `, h('code.play-command', {}, savedScenario.command)));
 
   await replay([]);
   await after(async () => {
@@ -133,7 +124,7 @@ export async function wholeServer() {
         'p.lead',
         {},
         "This is the server's core itself, with clients in memory. "
-          + 'Both are connected, and neither has sent presence. The clock stands still until you move it.',
+          + 'A client connects without presence. The clock stands still until you move it.',
       ),
       h('div.play-bar', {}, tools, clock, joining),
       note,
@@ -145,7 +136,10 @@ export async function wholeServer() {
   /** Queues an act behind the earlier ones.
    *  @param {Act} wanted */
   function act(wanted) {
-    return after(async () => void (await server.act(wanted)));
+    return after(async () => {
+      await server.act(wanted);
+      note.hidden = true;
+    });
   }
 
   /** Starts a new server, and plays the acts at once.
@@ -156,8 +150,6 @@ export async function wholeServer() {
       setText(note, about);
       note.hidden = about === '';
       server = new code.PlayServer(code.memoryStore(), start);
-      views = new Map();
-      clients.replaceChildren();
       for (const each of acts) await server.act(each);
     });
   }
@@ -183,24 +175,23 @@ export async function wholeServer() {
   function show() {
     back.disabled = server.turns.length === 0;
     setText(time, new Date(server.now).toLocaleTimeString());
-    const { nextTimer } = server;
-    timer.hidden = nextTimer === undefined;
-    setText(
-      timer,
-      nextTimer === undefined ? '' : `To the next timer: ${nextTimer.name}, in ${nextTimer.inMs / 1000} s`,
+    // By place, so that the focus stays when the next timer is another.
+    keyed(
+      waits,
+      [...code.clockButtons(server.nextTimer).entries()],
+      ([place]) => String(place),
+      () => waitButton(act),
     );
     const all = server.clients;
     const number = server.turns.length;
+    const everybody = all.map(({ who }) => who);
+    for (const [who, { element }] of views) if (!everybody.includes(who)) element.remove();
     for (const client of all) {
-      const view = views.get(client.who) ?? clientView(client.who, { act, room: code.room, parse: code.parse });
+      const view = views.get(client.who) ?? clientView(client.who, code, act);
       views.set(client.who, view);
       // A log can be scrolled only in the page, and loses its position when it is put there again.
       if (view.element.parentNode === null) clients.append(view.element);
-      view.update(
-        client,
-        all.map(({ who }) => who),
-        number,
-      );
+      view.update(client, everybody, number);
     }
     inboxes.replaceChildren(...server.inboxes.map(inboxItem));
     turns.replaceChildren(...server.turns.map((turn) => turnItem(turn, turn.number === number)).reverse());
@@ -212,6 +203,18 @@ export async function wholeServer() {
         server.turns.map((turn) => turn.act),
       );
   }
+}
+
+/** @param {(act: Act) => void} act */
+function waitButton(act) {
+  const button = h('button', { type: 'button' });
+  return Object.assign(button, {
+    /** @param {[number, { readonly title: string, readonly act: Act }]} entry */
+    update([, { title, act: wait }]) {
+      setText(button, title);
+      button.onclick = () => act(wait);
+    },
+  });
 }
 
 /** @param {PlayServer['inboxes'][number]} inbox */
