@@ -12,6 +12,7 @@
 import * as fc from 'fast-check';
 import { guarantee } from './guarantees/check.ts';
 import { historiesOf } from './guarantees/generator/deployed.ts';
+import { sweepOf } from './guarantees/generator/sweep.ts';
 import { judgeMessages, judgeVisits } from './guarantees/judges/all.ts';
 import { exceptionFor, namesLiveClient, raceOf, takerOf } from './guarantees/judges/exceptions.ts';
 import { delivery, farewell } from './guarantees/judges/obligations.ts';
@@ -33,6 +34,8 @@ export const first = (options?: ServersOptions, alsoJudge = judgeMessages) =>
 
     delivery.beginPlay('with presence');
     const one = await play(history, rules);
+    // The sweep plays its messages without presence only once, as its first history.
+    if (history.isOfSweep) return;
     delivery.beginPlay('without presence');
     const other = await play(withoutPresence(history), rules);
 
@@ -87,6 +90,7 @@ export const guarantees = [
     'Presence may choose which of your clients gets a message. It never decides whether you get it',
     first,
     delivery,
+    sweepOf,
   ),
   guarantee('A route closes only after the user has been told that they left', second, farewell),
 ] as const;

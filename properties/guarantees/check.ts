@@ -3,8 +3,9 @@
 import * as fc from 'fast-check';
 import { bareOf } from '../../src/judges/presence.ts';
 import type { Ending } from '../random/story/narrator.ts';
-import { runProperty } from '../support/fast-check.ts';
+import { draw, runProperty } from '../support/fast-check.ts';
 import type { Guarantee, GuaranteeOptions } from './api.ts';
+import type { Deployments } from './deployments/parts.ts';
 import { describe, describePremises } from './history.ts';
 import type { History } from './history.ts';
 import type { Obligations } from './judges/obligations.ts';
@@ -14,6 +15,7 @@ import { startServers } from './servers.ts';
 import type { ServersOptions } from './servers.ts';
 import { followPath, shrinkHistory } from './shrinking.ts';
 import { tell, titleOf } from './story.ts';
+import { extentOf, summaryOf } from './summary.ts';
 
 /** So many histories have obligations of every kind. Fewer need only have some. */
 const HISTORIES_FOR_ALL_KINDS = 30;
@@ -74,10 +76,20 @@ async function errorOf(property: Property, values: Case): Promise<Error | undefi
   return result !== null && 'error' in result ? (result.error as Error) : undefined;
 }
 
+/** The histories of a run, by their places: first those of its sweep, then those that its seed draws. */
+interface Cases {
+  readonly whole: Property;
+  readonly plainer: Property | undefined;
+  readonly sweep: readonly History[];
+  readonly seed: number;
+}
+
 /** Draws one case of a run again. Each play needs that, since two clones of a scheduler choose different orders. */
-async function caseAt(property: Property, seed: number, place: number): Promise<Case> {
-  const only = { seed, path: `${place}`, numRuns: 1, noPredicateExecution: true };
-  const [drawn] = await fc.sample(property, { ...only, plugins: [fc.unbiased()] });
+async function caseAt({ whole, sweep, seed }: Cases, place: number): Promise<Case> {
+  const swept = sweep[place];
+  if (swept !== undefined) return [swept, ...(draw(fc.scheduler(), { seed, numRuns: 1 }) as [fc.Scheduler])];
+  const only = { seed, path: `${place - sweep.length}`, numRuns: 1, noPredicateExecution: true };
+  const [drawn] = await fc.sample(whole, { ...only, plugins: [fc.unbiased()] });
   return drawn as Case;
 }
 
@@ -89,8 +101,32 @@ interface Failure {
   readonly path: readonly [number, ...number[]];
 }
 
-/** Checks a property, and shrinks one counterexample: that of its plainer part, if that has one. */
-async function search(whole: Property, plainer: Property | undefined, runs: number, seed: number) {
+/** @returns the property that fails for a history under the scheduler of a place: the plainer one, if both do */
+async function failingFor(cases: Cases, history: History, place: number): Promise<Property | undefined> {
+  for (const property of cases.plainer === undefined ? [cases.whole] : [cases.plainer, cases.whole])
+    if (await errorOf(property, [history, (await caseAt(cases, place))[1]])) return property;
+  return undefined;
+}
+
+async function shrunk(cases: Cases, property: Property, place: number): Promise<Failure> {
+  const { history, path } = await shrinkHistory((await caseAt(cases, place))[0], async (smaller) => {
+    return (await errorOf(property, [smaller, (await caseAt(cases, place))[1]])) !== undefined;
+  });
+  const title = titleOf({ numRuns: place + 1, seed: cases.seed, numShrinks: path.length });
+  return { property, history, title, path: [place, ...path] };
+}
+
+/** Plays the sweep, and shrinks its first counterexample. */
+async function searchSweep(cases: Cases): Promise<Failure | undefined> {
+  for (const [place, history] of cases.sweep.entries())
+    if (await errorOf(cases.whole, await caseAt(cases, place)))
+      return shrunk(cases, (await failingFor(cases, history, place)) ?? cases.whole, place);
+  return undefined;
+}
+
+/** Plays random histories, and shrinks one counterexample: that of the plainer property, if that has one. */
+async function search(cases: Cases, runs: number): Promise<Failure | undefined> {
+  const { whole, plainer, sweep, seed } = cases;
   // A bias would keep most of these few histories short.
   const options = { seed, plugins: [fc.unbiased()], endOnFailure: true };
   const found = await runProperty(whole, { ...options, numRuns: runs });
@@ -99,32 +135,27 @@ async function search(whole: Property, plainer: Property | undefined, runs: numb
   const numRuns = Math.min(PLAINER_HISTORIES, runs - found.numRuns + 1);
   const plain = plainer && (await runProperty(plainer, { ...options, path: found.counterexamplePath ?? '', numRuns }));
   const [property, details] = plainer && plain?.counterexample ? [plainer, plain] : [whole, found];
-  const place = Number(details.counterexamplePath);
-  const { history, path } = await shrinkHistory((await caseAt(whole, seed, place))[0], async (smaller) => {
-    return (await errorOf(property, [smaller, (await caseAt(whole, seed, place))[1]])) !== undefined;
-  });
-  const title = titleOf({ numRuns: place + 1, seed, numShrinks: path.length });
-  return { property, history, title, path: [place, ...path] } satisfies Failure;
+  return shrunk(cases, property, sweep.length + Number(details.counterexamplePath));
 }
 
 /** Plays only the history that a path leads to. */
-async function replay(whole: Property, plainer: Property | undefined, path: string, seed: number) {
+async function replay(cases: Cases, path: string): Promise<Failure | undefined> {
   const [place = 0, ...way] = path.split(':').map(Number);
-  const history = followPath((await caseAt(whole, seed, place))[0], way);
-  const title = `The history of seed ${seed} at the given path fails:`;
-  for (const property of plainer === undefined ? [whole] : [plainer, whole])
-    if (await errorOf(property, [history, (await caseAt(whole, seed, place))[1]]))
-      return { property, history, title, path: [place, ...way] } satisfies Failure;
-  return undefined;
+  const history = followPath((await caseAt(cases, place))[0], way);
+  const title = `The history of seed ${cases.seed} at the given path fails:`;
+  const property = await failingFor(cases, history, place);
+  return property && { property, history, title, path: [place, ...way] };
 }
 
 interface CheckOptions {
   readonly name?: string;
   readonly seed?: number;
   readonly path?: string | undefined;
+  /** The histories that are played before the random ones. */
+  readonly sweep?: readonly History[];
   /** Says how to play a failure again. */
   readonly again?: ((seed: number, path: string) => string) | undefined;
-  /** Takes a dot for each history. */
+  /** Takes a plus for each history of the sweep, and a dot for each other. */
   readonly print?: ((text: string) => void) | undefined;
 }
 
@@ -137,13 +168,13 @@ export async function check(
   obligations: Obligations<Kind>,
   plainer?: Property,
   runs = HISTORIES_FOR_ALL_KINDS,
-  { name = 'a property', seed = 1, path, again = asOptions, print = () => {} }: CheckOptions = {},
+  { name = 'a property', seed = 1, path, sweep = [], again = asOptions, print = () => {} }: CheckOptions = {},
 ): Promise<void> {
   const { counts, allowances } = obligations;
   allowances.clear();
   for (const kind of counts.keys()) counts.set(kind, 0);
   print(`${name}\n  `);
-  let progress = '.';
+  let progress = path === undefined ? '+' : '.';
   const counted = (property: Property): Property =>
     withRun(property, async (...given) => {
       obligations.beginPlay();
@@ -151,13 +182,17 @@ export async function check(
       print(progress);
       return result;
     });
-  const parts = [counted(whole), plainer && counted(plainer)] as const;
-  const failure = await (path === undefined ? search(...parts, runs, seed) : replay(...parts, path, seed));
+  const cases = { whole: counted(whole), plainer: plainer && counted(plainer), sweep, seed };
+  const early = await (path === undefined ? searchSweep(cases) : replay(cases, path));
+  // The sweep must not stand in for random histories that judge nothing.
+  const swept = new Map(counts);
+  progress = '.';
+  const failure = early ?? (path === undefined ? await search(cases, runs) : undefined);
   progress = '';
   print(failure ? '\n  FAILS\n\n' : '\n\n');
   if (failure !== undefined) {
     const { property, history, title, path: way } = failure;
-    const values = async (): Promise<Case> => [history, (await caseAt(whole, seed, way[0]))[1]];
+    const values = async (): Promise<Case> => [history, (await caseAt(cases, way[0]))[1]];
     const file = `guarantee-${/\w{2,}/.exec(name.toLowerCase())?.[0]}-${seed}`;
     const untold = async (): Promise<string> => {
       const fault =
@@ -167,7 +202,7 @@ export async function check(
     const story = (await tellHistory(property, obligations, await values(), name, file)) ?? (await untold());
     throw new Refutation(`${title}\n${story}\n  again: ${again(seed, way.join(':'))}`, way.join(':'));
   }
-  const unjudged = path === undefined ? [...counts.keys()].filter((kind) => counts.get(kind) === 0) : [];
+  const unjudged = path === undefined ? [...counts.keys()].filter((kind) => counts.get(kind) === swept.get(kind)) : [];
   if (unjudged.length === counts.size || (unjudged.length > 0 && runs >= HISTORIES_FOR_ALL_KINDS))
     throw new Error(`No obligation was judged of: ${unjudged.join(', ')}`);
 }
@@ -185,20 +220,25 @@ const OPTIONS: readonly string[] = [
 
 /** What the commands and tests of the package can choose besides. */
 export type Setup = Pick<ServersOptions, 'deployments' | 'config' | 'postgres' | 'plugins'>
-  & Pick<CheckOptions, 'again' | 'print'>;
+  & Pick<CheckOptions, 'again' | 'print'> & {
+    /** Takes what a check that has passed has played and judged. */
+    readonly report?: ((text: string) => void) | undefined;
+  };
 
 export interface OwnGuarantee extends Guarantee {
   readonly checkWith: (setup: Setup, options?: GuaranteeOptions) => ReturnType<Guarantee['check']>;
 }
 
 /** Makes a guarantee of a property. Its checks run one after the other, because they share the obligations.
- *  @param property takes what else to judge at each rest. Without that it is the plainer part for {@link check} */
+ *  @param property takes what else to judge at each rest. Without that it is the plainer part for {@link check}
+ *  @param sweepOf gives the histories with which each check begins */
 export function guarantee(
   statement: string,
   property: (parts: ServersOptions, alsoJudge?: () => void) => Property,
   obligations: Obligations<Kind>,
+  sweepOf: (deployments?: Deployments) => readonly History[] = () => [],
 ): OwnGuarantee {
-  const run = async ({ again, print, ...setup }: Setup, options: GuaranteeOptions = {}) => {
+  const run = async ({ again, print, report, ...setup }: Setup, options: GuaranteeOptions = {}) => {
     const { seed = 1, runs = HISTORIES_FOR_ALL_KINDS, path, ...own } = options;
     // With a misspelt option the check would pass, on servers without the program's parts.
     const unknown = Object.keys(own).find((key) => !OPTIONS.includes(key));
@@ -210,7 +250,7 @@ export function guarantee(
     const parts = { ...own, ...setup };
     // A server that can't start is no counterexample.
     if (parts.store ?? parts.extensions ?? parts.config) await (await startServers([], parts))[Symbol.asyncDispose]();
-    const chosen = { name: statement, seed, path, again, print };
+    const chosen = { name: statement, seed, path, sweep: sweepOf(setup.deployments), again, print };
     await check(
       property(parts),
       obligations,
@@ -218,10 +258,15 @@ export function guarantee(
       runs,
       chosen,
     );
-    return Object.fromEntries(obligations.counts);
+    const counts = Object.fromEntries(obligations.counts);
+    const extent = extentOf(chosen.sweep.length > 0, runs, path);
+    report?.([`Holds for seed ${seed}, ${extent}.`, ...summaryOf([obligations], true)].join('\n'));
+    return counts;
   };
   let last: ReturnType<typeof run> | undefined;
   const checkWith: OwnGuarantee['checkWith'] = (setup, options) =>
     (last = Promise.allSettled([last]).then(() => run(setup, options)));
-  return { statement, check: (options) => checkWith({}, options), checkWith };
+  // Vitest shows only the name of a test that passes.
+  const report = process.env['VITEST'] ? (text: string): void => console.log(text) : undefined;
+  return { statement, check: (options) => checkWith({ report }, options), checkWith };
 }

@@ -2,10 +2,10 @@
  *  (run.ts, src/cli/syntax/tools.ts). @module */
 import { spawnSync } from 'node:child_process';
 import { delivery, farewell, guarantees } from '../guarantees.property.ts';
-import { allowanceNames, allowances } from '../support/allowances.ts';
 import { Refutation } from './check.ts';
 import type { Setup } from './check.ts';
 import { ORDINALS, splitPath } from './path.ts';
+import { extentOf, summaryOf } from './summary.ts';
 
 export interface Run {
   /** How this run is started again, without its seed and path. */
@@ -29,30 +29,12 @@ function failsAlone(seed: number, path: string): boolean {
   return /^FAILED /m.test(spawnSync(process.execPath, args, { encoding: 'utf8', maxBuffer: Infinity }).stdout);
 }
 
-const total = (counts: readonly number[]): string => counts.reduce((sum, count) => sum + count, 0).toLocaleString('en');
-
-function countsOf({ details }: Run): string[] {
-  const judged = [...delivery.counts, ...farewell.counts];
-  const leftOut = allowanceNames
-    .map((name) => [name, (delivery.allowances.get(name) ?? 0) + (farewell.allowances.get(name) ?? 0)] as const)
-    .filter(([, count]) => count > 0);
-  const row = (count: number, text: string): string => `${String(count).padStart(7)}  ${text}`;
-  const [all, others] = [judged, leftOut].map((counts) => total(counts.map(([, count]) => count)));
-  if (!details) return [`${all} cases were judged, and ${others} were left out; --details lists them.`];
-  return [
-    `${all} cases were judged:`,
-    ...judged.map(([kind, count]) => row(count, kind)),
-    `${others} cases were left out:`,
-    ...leftOut.map(([name, count]) => row(count, `${name}: ${allowances[name]}`)),
-  ];
-}
-
 /** Checks both guarantees, or the one that a path names. A failure is confirmed by the command line of this process. */
 export async function checkBoth(setup: Setup, run: Run): Promise<Verdict> {
   const { command, seed, runs, write } = run;
   const { only, path } = splitPath(run.path);
-  const extent = path === undefined ? `${runs} histories for each property` : 'the history at that path';
-  write(`seed ${seed}, ${extent}; a dot is one history\n\n`);
+  const legend = path === undefined ? ' for each property; + is a history of the sweep, a dot a random one' : '';
+  write(`seed ${seed}, ${extentOf(true, runs, path)}${legend}\n\n`);
   let [failures, doubts] = [0, 0];
   for (const [index, { statement, checkWith }] of guarantees.entries()) {
     const ordinal = ORDINALS[index];
@@ -69,7 +51,7 @@ export async function checkBoth(setup: Setup, run: Run): Promise<Verdict> {
     }
   }
   if (failures + doubts > 0) return { isHolding: false, sentence: complaintOf(failures) };
-  write(`${countsOf(run).join('\n')}\n`);
+  write(`${summaryOf([delivery, farewell], run.details).join('\n')}\n`);
   return { isHolding: true, sentence: path === undefined ? 'Both guarantees hold.' : 'That history passes.' };
 }
 

@@ -67,6 +67,17 @@ export const contents = {
 
 export type Content = keyof typeof contents;
 
+/** The payloads that the server knows by a rule of their own, and not by a table. */
+export const unlistedPayloads = [
+  '<proceed xmlns="urn:xmpp:jingle-message:0" id="x"/>', // XEP-0353
+  `<x xmlns="${NS.mucUser}"><decline/></x>`, // XEP-0045 §7.8.2
+  `<file-sharing xmlns="${NS.fileSharing}"><file xmlns="${NS.fileMetadata}"/></file-sharing>`, // XEP-0447
+  `<reference xmlns="${NS.references}"><media-sharing xmlns="${NS.mediaSharing}"/></reference>`, // XEP-0385
+  `<payload xmlns="${NS.jsonMessage}"><json xmlns="${NS.json}">{}</json></payload>`, // XEP-0432
+  `<apply-to xmlns="${NS.fastening}" id="x"><retract xmlns="${NS.retraction0}"/></apply-to>`, // XEP-0422
+  `<reply xmlns="${NS.reply}" id="x"/>`, // XEP-0461
+];
+
 /** Gives each message within a stanza the id by which the judges know it, if it was sent with an equal one or none. */
 export function restoreIds(element: Element): Element {
   const own = element.getChild('seal')?.attrs['of'];

@@ -100,7 +100,10 @@ const stop = fc.record({ by: fc.constant('verona.test'), does: fc.constant('stop
 
 type ValueOf<Arbitrary> = Arbitrary extends fc.Arbitrary<infer Value> ? Value : never;
 /** A backend's message is `by` one of the senders of deployments/backends.ts. */
-export type MessageStep = ValueOf<typeof message>;
+export type MessageStep = ValueOf<typeof message> & {
+  /** The children in place of those of its `content`, which still says what the message is owed. */
+  readonly payload?: string;
+};
 export type Step =
   | MessageStep
   | ValueOf<typeof presence | typeof visit>
@@ -115,6 +118,8 @@ export type Step =
 export type Mostly = 'messages' | 'visits';
 
 export interface History {
+  /** Set for those of generator/sweep.ts. */
+  readonly isOfSweep?: true;
   /** The simplest one unless given. */
   readonly deployment?: Deployment;
   /** The stored rooms have their defaults unless given. */

@@ -226,12 +226,18 @@ export async function play(history: History, { lastStep, atRest, ...options }: P
   for (let number = 0; number <= rounds.length; number += 1) {
     const before = restOf();
     const round = (rounds[number] ?? lastRound(before)).flatMap((step) => (servers.stop ? step : withoutStop(step)));
+    // A round of the sweep has hundreds of messages with the same two addresses.
+    const known = new Map<string, ReturnType<typeof circumstancesOf>>();
+    let nick = '';
     for (const [index, step] of round.entries()) {
       if (deployment.includes('draining') && endsAmidOthers(step, round)) ended.crowded.add(nickNow(step.by, step));
       done.push(step);
-      const [nick, id] = [nickNow(step.by), `s${speeches.length + 1}`];
+      const isSameWriter = [step, round[index - 1]].every((each) => each?.does === 'message' && each.by === step.by);
+      if (!isSameWriter) nick = nickNow(step.by);
+      const id = `s${speeches.length + 1}`;
       if (step.does === 'message') {
-        const facts = { ...step, user: bareOf(step.to), sender: nick, ...circumstancesOf(step, before, round) };
+        const amid = known.getOrInsertComputed(`${step.by} ${step.to}`, () => circumstancesOf(step, before, round));
+        const facts = { ...step, user: bareOf(step.to), sender: nick, ...amid };
         const terminating = CLIENTS.filter((each) => bareOf(each) === facts.user && terminatesIn(round, each, traits));
         const lost = { terminating, ...(terminatesIn(round, step.to, traits) && { isAddresseeLost: true }) };
         messages.push(...send(servers, step, messages.length).map((each) => ({ ...facts, ...lost, ...each })));

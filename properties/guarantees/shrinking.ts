@@ -30,6 +30,8 @@ function plainerThan(step: Step): Step[] {
   return Object.entries(step).flatMap(([name, value]): object[] => {
     const without = Object.fromEntries(Object.entries(step).filter(([key]) => key !== name));
     if (name === 'shows' || name === 'how' || (name === 'content' && step.does === 'speak')) return [without];
+    if (name === 'content' && 'payload' in step) return [];
+    if (name === 'payload') return [{ ...without, content: 'text' }];
     if (name === 'does' && value === 'replace') return [{ ...step, does: 'close' }];
     if (name === 'does' && value === 'invisible') return [{ by: step.by, does: 'available', priority: 0 }];
     const simplest = name === 'content' ? 'text' : name === 'by' && step.does === 'message' ? PHONE : plain[name];

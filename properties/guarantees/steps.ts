@@ -17,11 +17,11 @@ const INVISIBLE = ['rooms.verona.test', 'rooms.mantua.test', 'gateway.mantua.tes
   .concat('<item action="deny" order="9"><presence-out/></item>')
   .join('');
 
-function xmlOf({ type, content }: MessageStep, id: string, to: string): string {
+function xmlOf({ type, content, payload }: MessageStep, id: string, to: string): string {
   const error = type === 'error' ? `<error type="cancel"><gone xmlns="${NS.stanzas}"/></error>` : '';
   const typed = type === 'none' ? '' : ` type="${type}"`;
   const { xml, id: shown = id } = contents[content];
-  return `<message to="${to}"${typed}${shown === null ? '' : ` id="${shown}"`}>${xml(id)}${error}</message>`;
+  return `<message to="${to}"${typed}${shown === null ? '' : ` id="${shown}"`}>${payload ?? xml(id)}${error}</message>`;
 }
 
 /** @param nickOf gives the nick of a client's session
@@ -86,10 +86,10 @@ export function perform(
   }
 }
 
-function wordsOf({ to, type, content }: MessageStep, number: number): string {
+function wordsOf({ to, type, content, payload }: MessageStep, number: number): string {
   const what = content === 'burst' ? `the long messages m${number} to m${number + BURST.messages - 1}` : `m${number}`;
   const ofType = type === 'chat' ? [] : [type === 'none' ? 'no type' : `type ${type}`];
-  const details = content === 'text' || content === 'burst' ? ofType : [...ofType, content];
+  const details = content === 'text' || content === 'burst' ? ofType : [...ofType, payload ?? content];
   return `writes ${what} to ${addressOf(to)}${details.length > 0 ? ` (${details.join(', ')})` : ''}`;
 }
 

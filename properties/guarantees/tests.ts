@@ -15,6 +15,7 @@ for (const [index, { statement, checkWith }] of guarantees.entries()) {
     // For the inspector's reporter. The plays of a shrinking go beyond the runs.
     const note = () => JSON.stringify({ done: index * runs + (played += 1), all: guarantees.length * runs });
     const print = (text: string) => void (text === '.' && played < runs && annotate(note(), 'progress'));
-    return checkWith({ again, print: WAYSTATE_PROGRESS ? print : undefined }, { seed: Number(WAYSTATE_SEED), runs });
+    const output = WAYSTATE_PROGRESS ? { print } : { report: console.log };
+    return checkWith({ again, ...output }, { seed: Number(WAYSTATE_SEED), runs });
   });
 }

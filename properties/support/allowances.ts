@@ -24,7 +24,7 @@ const others = {
   'not-kept': 'a client has read the message, which was for a full JID or from the same account',
   'kept-for-presence': 'the user has read the message, and a session that becomes available may get it again',
   'behind-an-error': 'the message is read after a later error of its sender, since errors are outside the order',
-  requeued: 'a login has ended without its receipt of a message, so that comes once more (DESIGN D22)',
+  requeued: 'a login has ended without its receipt of a message, so that comes once more',
   'left-aside': 'a message was set aside during a login, whose client has gone or opted out before it read the store',
   withheld: 'a client withholds its count of a message, so another may read it again under a new name',
   'any-session': 'the message must reach its user, but the choice of the session is not judged',

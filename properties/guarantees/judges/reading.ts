@@ -22,12 +22,18 @@ const isOfUser = (message: Element): boolean =>
 export const messagesOf = ({ read, user }: Session): Element[] =>
   read.filter((stanza) => messageIn(stanza, user)?.how === 'live' && isOfUser(stanza));
 
+/** A session is a view at one rest, so its counts don't change. */
+const timesById = new WeakMap<Session, ReadonlyMap<unknown, readonly unknown[]>>();
+
 /** How often a session has read a message, or a carbon of it as its recipient (XEP-0280). */
-export const timesHad = ({ read, user }: Session, id: string): number =>
-  read.filter((stanza) => {
-    const heard = messageIn(stanza, user);
-    return heard?.message.attrs.id === id && heard.how !== 'sent' && isOfUser(heard.message);
-  }).length;
+export function timesHad(session: Session, id: string): number {
+  const byId = timesById.getOrInsertComputed(session, ({ read, user }) => {
+    const heard = read.flatMap((stanza) => messageIn(stanza, user) ?? []);
+    const had = heard.filter(({ how, message }) => how !== 'sent' && isOfUser(message));
+    return Map.groupBy(had, ({ message }) => message.attrs.id);
+  });
+  return byId.get(id)?.length ?? 0;
+}
 
 const has = (session: Session, id: string): boolean => timesHad(session, id) > 0;
 
@@ -162,10 +168,11 @@ export function deferringOf(message: Message, { messages }: Rest): readonly stri
 /** Whether a session under a new name has read a message behind a stored one, while another client of its user withheld
  *  its count of it. The server keeps such a message back, and can't tell the new name from a device that lacks it. */
 export function isWithheld(id: string, session: Session, { sessions }: Rest): boolean {
+  if (!session.traits.includes('unnamed')) return false;
   // A room's event is stored like a message, and gives the name its place in the store as well (DESIGN D19, D25).
   const stored = session.read.filter((stanza) => publishedMessageIn(stanza) ?? messagesOf(session).includes(stanza));
   const isBehindStored = stored.findIndex(({ attrs }) => attrs.id === id) > 0;
   const isHolder = (each: Session): boolean =>
     each.client !== session.client && each.traits.includes('withholds') && has(each, id);
-  return session.traits.includes('unnamed') && isBehindStored && sessions.some(isHolder);
+  return isBehindStored && sessions.some(isHolder);
 }
