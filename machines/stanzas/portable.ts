@@ -67,7 +67,8 @@ const isNamespace = (uri: string | undefined): boolean =>
 const isAttribute = (name: string, { attrs }: XmlElement): boolean =>
   isName(name) && ((name !== 'xmlns' && !name.startsWith('xmlns:')) || isNamespace(attrs[name]));
 
-const SHOWS: ReadonlySet<string> = new Set(['away', 'chat', 'dnd', 'xa']);
+/** The values of `<show/>` (RFC 6121 §4.7.2.1). */
+export const SHOWS: ReadonlySet<string> = new Set(['away', 'chat', 'dnd', 'xa']);
 
 const hasEmptyId = ({ name, attrs }: XmlElement): boolean =>
   attrs['id'] === '' && (name === 'message' || name === 'presence');

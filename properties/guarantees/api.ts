@@ -8,6 +8,9 @@ import type { Store } from '../../src/core/store/store.ts';
 export interface SimulatedParts {
   /** Extensions, as for `createServer`. If they keep state, give a function: it is called at each start of a server. */
   readonly extensions?: readonly CoreExtension[] | (() => readonly CoreExtension[]);
+  /** The files of plugins, as for `createServer`; a relative path begins at the working directory. Each simulated
+   *  process loads them anew, calls their `start`, and stops them. Their `authenticator` is not run. */
+  readonly plugins?: readonly string[];
   /** Opens an empty store. It is called for each server of each history, and the store is closed afterwards. It may
    *  do real I/O, during which simulated time stands still. */
   readonly store?: (domain: string) => Store | Promise<Store>;
@@ -56,7 +59,8 @@ export interface SimulatedServers extends AsyncDisposable {
   /** @throws Error for a full JID that {@link startServers} was not given */
   client(jid: string): SimulatedClient;
   /** Runs until each client has done what it was told, and nothing is under way. Time is simulated.
-   *  @throws (rejects) Error if a client waits in vain for a login, an answer or the end of its stream */
+   *  @throws (rejects) Error if a client waits in vain for a login, an answer or the end of its stream; an
+   *    Error named `NotChecked` if a plugin can't be run */
   settle(): Promise<void>;
 }
 
@@ -102,17 +106,18 @@ export interface GuaranteeOptions extends SimulatedParts {
   readonly seed?: number;
   /** Plays only the shrunk history of a failure. Give it with the `seed`, both as that failure has printed them. */
   readonly path?: string;
-  /** The number of histories; 30 unless given. */
+  /** The number of random histories; 30 unless given. */
   readonly runs?: number;
 }
 
 /** One of the two guarantees. */
 export interface Guarantee {
   readonly statement: string;
-  /** Checks it over random histories, each of which draws its deployment. A failure is shrunk,
-   *  and its trace is saved in `traces/`.
+  /** Checks it over random histories, each of which draws its deployment. The first guarantee begins with a sweep:
+   *  each kind of message to each state of presence. A failure is shrunk, and its trace is saved in `traces/`. Under
+   *  vitest, a pass prints what was judged.
    *  @returns how many obligations of each kind were judged
-   *  @throws (rejects) Error with the story of a failure, or if too little was judged; TypeError or RangeError for a
-   *    wrong option */
+   *  @throws (rejects) Error with the story of a failure, or if too little was judged; an Error named `NotChecked` if
+   *    a part of a plugin can't be run; TypeError or RangeError for a wrong option */
   readonly check: (options?: GuaranteeOptions) => Promise<Readonly<Record<string, number>>>;
 }

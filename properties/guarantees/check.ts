@@ -10,7 +10,9 @@ import { describe, describePremises } from './history.ts';
 import type { History } from './history.ts';
 import type { Obligations } from './judges/obligations.ts';
 import type { Kind } from './judges/owed.ts';
+import { NotChecked } from './not-checked.ts';
 import { pathFault } from './path.ts';
+import { uncheckedIn } from './plugins/fresh.ts';
 import { startServers } from './servers.ts';
 import type { ServersOptions } from './servers.ts';
 import { followPath, shrinkHistory } from './shrinking.ts';
@@ -162,7 +164,8 @@ interface CheckOptions {
 /** `fc.assert`, whose report would list each task of the scheduler.
  *  @param plainer a part of the property. If both fail, its counterexample is shown: the whole may shrink to a fault
  *  that says less, such as a lost welcome in place of a lost goodbye.
- *  @throws (rejects) Error with the shrunk history if the property fails, or if it has judged too little */
+ *  @throws (rejects) Error with the shrunk history if the property fails, or if it has judged too little;
+ *    NotChecked at once */
 export async function check(
   whole: Property,
   obligations: Obligations<Kind>,
@@ -179,6 +182,7 @@ export async function check(
     withRun(property, async (...given) => {
       obligations.beginPlay();
       const result = await property.run(...given);
+      if (result !== null && 'error' in result && result.error instanceof NotChecked) throw result.error;
       print(progress);
       return result;
     });
@@ -211,6 +215,7 @@ const asOptions = (seed: number, path: string): string => `{ seed: ${seed}, path
 
 const OPTIONS: readonly string[] = [
   'extensions',
+  'plugins',
   'store',
   'tamper',
   'seed',
@@ -219,7 +224,7 @@ const OPTIONS: readonly string[] = [
 ] satisfies (keyof GuaranteeOptions)[];
 
 /** What the commands and tests of the package can choose besides. */
-export type Setup = Pick<ServersOptions, 'deployments' | 'config' | 'postgres' | 'plugins'>
+export type Setup = Pick<ServersOptions, 'deployments' | 'config' | 'postgres'>
   & Pick<CheckOptions, 'again' | 'print'> & {
     /** Takes what a check that has passed has played and judged. */
     readonly report?: ((text: string) => void) | undefined;
@@ -249,7 +254,8 @@ export function guarantee(
     if (fault !== undefined) throw new RangeError(fault);
     const parts = { ...own, ...setup };
     // A server that can't start is no counterexample.
-    if (parts.store ?? parts.extensions ?? parts.config) await (await startServers([], parts))[Symbol.asyncDispose]();
+    if (parts.store ?? parts.extensions ?? parts.plugins ?? parts.config)
+      await (await startServers([], parts))[Symbol.asyncDispose]();
     const chosen = { name: statement, seed, path, sweep: sweepOf(setup.deployments), again, print };
     await check(
       property(parts),
@@ -266,7 +272,14 @@ export function guarantee(
   let last: ReturnType<typeof run> | undefined;
   const checkWith: OwnGuarantee['checkWith'] = (setup, options) =>
     (last = Promise.allSettled([last]).then(() => run(setup, options)));
-  // Vitest shows only the name of a test that passes.
-  const report = process.env['VITEST'] ? (text: string): void => console.log(text) : undefined;
-  return { statement, check: (options) => checkWith({ report }, options), checkWith };
+  const checkAll: Guarantee['check'] = async (options) => {
+    let summary = '';
+    const counts = await checkWith({ report: (text) => void (summary = text) }, options);
+    const unchecked = options?.plugins ? await uncheckedIn(options.plugins) : [];
+    if (unchecked.length > 0) throw new NotChecked(`${unchecked.join(' ')} The guarantee holds for the rest.`);
+    // Vitest would show only the name of the test.
+    if (process.env['VITEST']) console.log(summary);
+    return counts;
+  };
+  return { statement, check: checkAll, checkWith };
 }

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { delivery, farewell, guarantees } from '../guarantees.property.ts';
 import { Refutation } from './check.ts';
 import type { Setup } from './check.ts';
+import { NotChecked } from './not-checked.ts';
 import { ORDINALS, splitPath } from './path.ts';
 import { extentOf, summaryOf } from './summary.ts';
 
@@ -16,10 +17,14 @@ export interface Run {
   /** Whether to list what was judged, and what was left out. */
   readonly details: boolean;
   readonly write: (text: string) => void;
+  /** The files of the plugins. */
+  readonly plugins?: readonly string[];
+  /** What no history can run, as sentences. */
+  readonly unchecked?: readonly string[];
 }
 
 export interface Verdict {
-  readonly isHolding: boolean;
+  readonly outcome: 'holds' | 'fails' | 'not checked';
   readonly sentence: string;
 }
 
@@ -29,9 +34,11 @@ function failsAlone(seed: number, path: string): boolean {
   return /^FAILED /m.test(spawnSync(process.execPath, args, { encoding: 'utf8', maxBuffer: Infinity }).stdout);
 }
 
+const notChecked = (why: string): Verdict => ({ outcome: 'not checked', sentence: why });
+
 /** Checks both guarantees, or the one that a path names. A failure is confirmed by the command line of this process. */
 export async function checkBoth(setup: Setup, run: Run): Promise<Verdict> {
-  const { command, seed, runs, write } = run;
+  const { command, seed, runs, write, plugins = [], unchecked = [] } = run;
   const { only, path } = splitPath(run.path);
   const legend = path === undefined ? ' for each property; + is a history of the sweep, a dot a random one' : '';
   write(`seed ${seed}, ${extentOf(true, runs, path)}${legend}\n\n`);
@@ -41,8 +48,11 @@ export async function checkBoth(setup: Setup, run: Run): Promise<Verdict> {
     if (only !== undefined && only !== ordinal) continue;
     const again = (_: number, at: string): string => `${command} --seed ${seed} --path ${ordinal}:${at}`;
     try {
-      await checkWith({ ...setup, again, print: write }, { seed, runs, ...(path && { path }) });
+      const options = { seed, runs, ...(path && { path }), ...(plugins.length > 0 && { plugins }) };
+      await checkWith({ ...setup, again, print: write }, options);
     } catch (error) {
+      if (error instanceof NotChecked && failures === 0) return notChecked(error.message);
+      if (error instanceof NotChecked) break;
       const isShrunk = error instanceof Refutation && path === undefined;
       const isDoubtful = isShrunk && !failsAlone(seed, `${ordinal}:${error.path}`);
       if (isDoubtful) doubts += 1;
@@ -50,12 +60,12 @@ export async function checkBoth(setup: Setup, run: Run): Promise<Verdict> {
       write(`${isDoubtful ? 'UNCONFIRMED' : 'FAILED'}  ${statement}\n${(error as Error).message}\n\n`);
     }
   }
-  if (failures + doubts > 0) return { isHolding: false, sentence: complaintOf(failures) };
+  if (failures > 0)
+    return { outcome: 'fails', sentence: failures === 1 ? 'one guarantee fails.' : 'both guarantees fail.' };
+  if (doubts > 0)
+    return notChecked('That history passes in a new process, so something has kept state from those before it.');
   write(`${summaryOf([delivery, farewell], run.details).join('\n')}\n`);
-  return { isHolding: true, sentence: path === undefined ? 'Both guarantees hold.' : 'That history passes.' };
-}
-
-function complaintOf(failures: number): string {
-  if (failures > 0) return failures === 1 ? 'one guarantee fails.' : 'both guarantees fail.';
-  return 'no verdict: that history passes in a new process, so something has kept state from the histories before it.';
+  if (path !== undefined) return { outcome: 'holds', sentence: 'That history passes.' };
+  if (unchecked.length > 0) return notChecked(`${unchecked.join(' ')} No guarantee fails for the rest.`);
+  return { outcome: 'holds', sentence: 'Both guarantees hold.' };
 }

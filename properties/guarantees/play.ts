@@ -74,6 +74,7 @@ export interface Speech {
 /** All that has happened before a rest. */
 export interface Rest {
   readonly deployment: Deployment;
+  readonly hasPlugins: boolean;
   readonly messages: readonly Message[];
   readonly speeches: readonly Speech[];
   readonly sessions: readonly Session[];
@@ -214,6 +215,7 @@ export async function play(history: History, { lastStep, atRest, ...options }: P
     CLIENTS.includes(by) ? nickOf(by, stepsBySession([...done, ...next], by).length - 1) : by;
   const restOf = (): Rest => ({
     deployment,
+    hasPlugins: Boolean(options.plugins?.length),
     messages,
     speeches,
     sessions: servers.clients.flatMap((client) => sessionsOf(client, done, ended)),

@@ -30,6 +30,6 @@ if (openfire && path === undefined) {
 const { checkBoth } = await import('./command.ts');
 const command = `npm run guarantees --${openfire ? ' --openfire' : ''}`;
 const write = (text: string): void => void process.stdout.write(text);
-const { isHolding, sentence } = await checkBoth({}, { command, seed, runs, path, details, write });
+const { outcome, sentence } = await checkBoth({}, { command, seed, runs, path, details, write });
 console.log(sentence.replace(/^./, (letter) => letter.toUpperCase()));
-process.exitCode = isHolding ? 0 : 1;
+process.exitCode = outcome === 'holds' ? 0 : 1;

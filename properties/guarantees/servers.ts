@@ -6,7 +6,6 @@ import { rewire } from '../../src/core/server.ts';
 import type { Core } from '../../src/core/server.ts';
 import type { CoreExtension } from '../../src/core/kernel/async-extension.ts';
 import { bareOf } from '../../src/judges/presence.ts';
-import type { Plugin } from '../../src/server/plugins/load.ts';
 import { bounds } from '../simulator/bounds.ts';
 import type { CoreWrapper } from '../simulator/environment/server.ts';
 import { plainSettings } from '../simulator/generator/settings.ts';
@@ -27,9 +26,11 @@ import type { Deployment, Deployments } from './deployments/parts.ts';
 import { roomRequest } from './deployments/room-options.ts';
 import type { RoomSetup } from './deployments/room-options.ts';
 import { SimulatedSiblings } from './deployments/siblings.ts';
-import { WorldWithWorkers } from './deployments/workers.ts';
+import { SECOND_WORKER, WorldWithWorkers } from './deployments/workers.ts';
 import type { Contact } from './history.ts';
-import { extensionsOf, openStores, pluginsOf } from './own-parts.ts';
+import { extensionsOf, openStores, pluginFilesOf } from './own-parts.ts';
+import { PluginInstances } from './plugins/instances.ts';
+import { RealWork } from './plugins/real-work.ts';
 import { SILENT_ROOM, connectSilentRoom } from './silent-room.ts';
 
 export { Client };
@@ -42,8 +43,6 @@ export interface ServersOptions extends Omit<SimulatedServersOptions, 'traits'> 
   readonly deployments?: Deployments;
   /** Keys of the configuration, by their dotted names. */
   readonly config?: Settings['config'];
-  /** Loads the plugins for one pair of servers. */
-  readonly plugins?: () => Promise<readonly Plugin[]>;
   readonly roomSetup?: RoomSetup | undefined;
   /** The senders of backends that will write. */
   readonly backends?: readonly string[];
@@ -104,9 +103,14 @@ const throwingAtFault = (core: Core): Core => ({
 const asOpenfire = (core: Core): Core => rewire(core, openfireWires);
 
 /** What makes the servers wrong, and what records them. A worker's wires and steps are those of its homes. */
-function wrappersOf(tamper: ServersOptions['tamper'], hasWorkers: boolean, record: CoreWrapper = (core) => core) {
+function wrappersOf(
+  tamper: ServersOptions['tamper'],
+  hasWorkers: boolean,
+  work: RealWork,
+  record: CoreWrapper = (core) => core,
+) {
   const rewired = (core: Core): Core => (!tamper && process.env['WAYSTATE_OPENFIRE'] ? asOpenfire(core) : core);
-  const wrapHome: CoreWrapper = (core, ...rest) => record(rewired(core), ...rest);
+  const wrapHome: CoreWrapper = (core, ...rest) => work.around(record(rewired(core), ...rest));
   const wrapCore: CoreWrapper = (core, config, settings) => {
     const wrong = tamper ? tampered(tamper)(core, config, settings) : core;
     return throwingAtFault(hasWorkers && config.domain === DOMAINS[0] ? wrong : wrapHome(wrong, config, settings));
@@ -152,20 +156,23 @@ export async function startServers(
   const drawn = settingsOf(deployment);
   // Only what clients read is judged, so the monitors would watch in vain.
   const keys = { monitors: false, 'bosh.enabled': true, ...drawn.config, ...config };
-  const loaded = (await plugins?.()) ?? [];
+  const hasWorkers = deployment.includes('workers');
+  const processesOf = (domains: readonly string[]): string[] =>
+    domains.flatMap((domain) => (hasWorkers && domain === DOMAINS[0] ? [domain, SECOND_WORKER] : domain));
+  const [files, work] = [pluginFilesOf(plugins), new RealWork(() => world.loop)];
+  const instances = files.length > 0 ? new PluginInstances(files, work, () => world) : undefined;
+  await instances?.load(processesOf(DOMAINS));
   const settings = { ...plain, ...drawn, config: keys };
   const filter = deployment.includes('filter') ? [passingFilter] : [];
   const recording = recordings.getStore() && startRecording(settings.servers);
   const siblings = deployment.includes('siblings') ? new SimulatedSiblings(() => world) : undefined;
-  const world: World = new (deployment.includes('workers') ? WorldWithWorkers : World)(settings, {
-    ...wrappersOf(tamper, deployment.includes('workers'), recording?.wrapCore),
+  const world: World = new (hasWorkers ? WorldWithWorkers : World)(settings, {
+    ...wrappersOf(tamper, hasWorkers, work, recording?.wrapCore),
     ...(store && { stores: await openStores(store) }),
     siblings,
     privileges: backends.includes(senders.privilege) ? { message: 'outgoing' } : undefined,
-    extensions: () => [
-      ...pluginsOf(loaded, () => world),
-      ...[extensions, filter].flatMap((each) => extensionsOf(each, () => world.loop)),
-    ],
+    extensions: (process) => [...(instances?.extensionsOf(process) ?? []), ...extensionsOf(extensions), ...filter],
+    onRunning: (process, server) => instances?.start(process, server),
   });
   if (recording) recordings.getStore()?.push({ ...recording, logged: world.errors.log });
   world.hasDefaultRooms = true;
@@ -184,20 +191,31 @@ export async function startServers(
   const backend = new Backends(world, narrator);
   await backend.prepare(backends);
   const longestWaitMs = Math.max(world.config.drainTimeoutMs, Number(world.config.offline.waitMs ?? 0));
-  const servers = await logInClients(world, jids, options, longestWaitMs, narrator).catch(async (error: unknown) => {
-    await world.end();
-    throw error;
-  });
+  const end = (): Promise<void> => Promise.resolve(instances?.end()).finally(() => world.end());
+  // A client that waits in vain says nothing about a server whose plugin doesn't run.
+  const withPlugins = <T>(settled: Promise<T>): Promise<T> => settled.finally(() => instances?.requireRunning());
+  const servers = await withPlugins(logInClients(world, jids, options, longestWaitMs, narrator)).catch(
+    async (error: unknown) => {
+      await end();
+      throw error;
+    },
+  );
   const stop = (domain: string): void => {
     const site = world.siteOf(domain);
     if (site === undefined) throw new Error(`${domain} is neither verona.test nor mantua.test`);
     narrator?.begin(wordsOf({ by: domain, does: 'stop' }));
-    if (siblings !== undefined) siblings.restart();
-    else if (world instanceof WorldWithWorkers && domain === DOMAINS[0]) world.restart();
-    else site.restart('SIGTERM', () => {});
+    const restart = (): void => {
+      if (siblings !== undefined) siblings.restart();
+      else if (world instanceof WorldWithWorkers && domain === DOMAINS[0]) world.restart();
+      else site.restart('SIGTERM', () => {});
+    };
+    if (instances === undefined) restart();
+    else instances.restart(processesOf(siblings === undefined ? [domain] : DOMAINS), restart);
   };
   return {
     ...servers,
+    settle: () => withPlugins(servers.settle()),
+    [Symbol.asyncDispose]: end,
     stop,
     submit: (...message) => backend.send(...message),
     cause(incident, id) {

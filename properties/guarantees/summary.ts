@@ -7,7 +7,7 @@ import type { Kind } from './judges/owed.ts';
 
 export function extentOf(hasSweep: boolean, runs: number, path: string | undefined): string {
   if (path !== undefined) return 'the history at that path';
-  return `${hasSweep ? `a sweep of ${SWEEP_EXTENT},\nand ` : ''}${runs} random histories`;
+  return `${hasSweep ? `a sweep of ${SWEEP_EXTENT},\nand ` : ''}${runs} random ${runs === 1 ? 'history' : 'histories'}`;
 }
 
 const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);

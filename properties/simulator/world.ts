@@ -27,7 +27,7 @@ import { Line } from './environment/line.ts';
 import { Network } from './environment/network.ts';
 import { Recorder } from './environment/recorder.ts';
 import { EPOCH } from './environment/server.ts';
-import type { CoreWrapper, Peer, ServerParts } from './environment/server.ts';
+import type { CoreWrapper, Peer, Server, ServerParts } from './environment/server.ts';
 import { Site, configOf } from './environment/site.ts';
 import { UnconfirmedWrites } from './environment/unconfirmed.ts';
 import type { Interruption } from './environment/unconfirmed.ts';
@@ -81,6 +81,8 @@ export interface Wrappers {
   readonly siblings?: ServerParts['siblings'];
   /** By domain, the stores of such a program. They have no delays and no faults. */
   readonly stores?: ReadonlyMap<string, Store>;
+  /** Told when a process takes calls, with the name that `extensions` has got. */
+  readonly onRunning?: ((process: string, server: Server) => void) | undefined;
   /** Told of each step of each machine, in cores and connections. */
   readonly onTransition?: (transition: Transition) => void;
   /** Told of each failure that falls between a write and its confirmation. */
@@ -187,7 +189,10 @@ export class World implements DeviceHost {
         disk,
         extensions,
         siblings: wrappers.siblings,
-        onRunning: () => this.failures.noteRunning(domain, loop.now),
+        onRunning: () => {
+          this.failures.noteRunning(domain, loop.now);
+          wrappers.onRunning?.(domain, (this.siteOf(domain) as Site).server);
+        },
         onExit: () => holdings.exited(domain, this.failures.all.findLast(isRestart)),
         connect: this.network.connectorOf(domain),
         timerLatenessMs: settings.timerLatenessMs,

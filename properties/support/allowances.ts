@@ -27,6 +27,7 @@ const others = {
   requeued: 'a login has ended without its receipt of a message, so that comes once more',
   'left-aside': 'a message was set aside during a login, whose client has gone or opted out before it read the store',
   withheld: 'a client withholds its count of a message, so another may read it again under a new name',
+  'of-plugin': 'a plugin has sent the message, so the history does not say what it is, or how often it comes',
   'any-session': 'the message must reach its user, but the choice of the session is not judged',
   'may-resume': 'the stream ends without a closing tag, since its client may resume',
   replaced: 'a session is replaced, so it ends before its successor begins, and waits for no room',

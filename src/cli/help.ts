@@ -6,6 +6,7 @@ Exit codes:
   0    done
   1    the command failed (port in use, no such account), or a replay differs from its trace
   2    the command line, the configuration or the trace is invalid
+  3    not checked: guarantees could not run a part of the plugins or the configuration
   130  stopped at once by a second SIGINT
   143  stopped at once by a second SIGTERM`;
 
@@ -45,9 +46,10 @@ it at once. SIGHUP reloads the configuration file and the certificates.`;
 
 /** Under the help of `guarantees`. */
 export const guaranteesText = `
-The command opens no port and no store, so a running server is not disturbed. It
-loads your plugins, and gives their filters and extensions the messages of test
-users. A failure is told as a story, and saved in ./traces; the exit code is 1.
+The command opens none of the server's ports, and not its store. It starts and
+stops your plugins many times, with test users, so they reach your backends.
+A failure is told as a story, and saved in ./traces; the exit code is 1. If a
+part of your setup can't be run, the result is "not checked", with exit code 3.
 
 Examples:
   waystate guarantees --config /etc/waystate.json

@@ -9,10 +9,27 @@ import type { Deployments, Part } from './parts.ts';
 
 /** The keys that decide what happens to a message or a session. */
 const SIMULATED = [
-  /^(offline|archive|accounts|privacy|limits|rooms\.limits)\./,
+  /^(offline|archive|accounts|privacy|limits|rooms\.(limits|defaults))\./,
+  /^rooms\.countServerRooms$/,
   /^resumption\.(?!acrossRestarts|pushSeconds)/,
   /^s2s\.(queueLimit|unacknowledgedLimit|waitMs)$/,
   /^(streamManagement|push|drainTimeoutMs|strangersMayAsk|nodeprep|without|pubsub\.enabled)$/,
+];
+
+/** The keys that choose the parts of the deployment, which have notes of their own. */
+const OF_PARTS = /^(data|memory|store|workers|nodes|domains|plugins|resumption\.acrossRestarts)(\.|$)/;
+
+/** The keys for which the simulation has values of its own. A changed key that is in no list is not checked. */
+const REPLACED = [
+  // Where the server is, and who its peers are.
+  /^(domain|siblingServices|\w*[hH]ost|ports|tls|proxyProtocol|webSocket|bosh|s2s|components)(\.|$)/,
+  // Who its users are, and how they log in.
+  /^(auth|ldap|jwt|invitations|insecurePlain|registration|openRegistration|\w+TimeoutMs|admins|groups)(\.|$)/,
+  // The rooms of a history exist from the start, or are opened by their creator; its sleeping sessions end soon.
+  /^(rooms\.(domain|creators|openAfterMs)|resumption\.pushSeconds)$/,
+  // What no client of a history uses or reads.
+  /^(pubsub|files|transferProxy|calls|webhooks|pushText|contacts)(\.|$)/,
+  /^(\$schema|record|inspector|console|health|monitors|logLevel)(\.|$)/,
 ];
 
 /** Outside these ranges a server rightly refuses what the histories send, or they never come to rest. */
@@ -43,10 +60,17 @@ export interface Configured {
   readonly config: Settings['config'];
   /** What is simulated, and what differs from the configuration, as sentences. */
   readonly notes: readonly string[];
+  /** The keys that bear on the guarantees and can't be simulated, as sentences. */
+  readonly unchecked: readonly string[];
 }
 
 const valueIn = (config: Config, key: string): unknown =>
   key.split('.').reduce<unknown>((at, name) => (at as Record<string, unknown> | undefined)?.[name], config);
+
+const isAmong = (patterns: readonly RegExp[], key: string): boolean => patterns.some((pattern) => pattern.test(key));
+
+/** A key by its section, such as `ldap`, unless other keys of that section are simulated. */
+const nameOf = (key: string): string => (/^(rooms|s2s|resumption|pubsub)\./.test(key) ? key : key.replace(/\..*/, ''));
 
 function playable(key: string, value: unknown): unknown {
   const [, least, most = Infinity] = RANGES.find(([pattern]) => pattern.test(key)) ?? [];
@@ -73,25 +97,30 @@ function lacksOf({ streamManagement, resumption }: Config): Deployments['lacks']
  *  @param hasFile without a file, a configuration that changes nothing gets all deployments */
 export function configuredBy(config: Config, hasFile: boolean): Configured {
   const defaults = parseConfig('{}', 'defaults');
-  const changed = [...configKeys.keys()]
-    .filter((key) => SIMULATED.some((pattern) => pattern.test(key)))
-    .map((key) => [key, valueIn(config, key)] as const)
-    .filter(([key, value]) => JSON.stringify(value) !== JSON.stringify(valueIn(defaults, key)));
+  const own = [...configKeys.keys()].filter(
+    (key) => JSON.stringify(valueIn(config, key)) !== JSON.stringify(valueIn(defaults, key)),
+  );
+  const changed = own.filter((key) => isAmong(SIMULATED, key)).map((key) => [key, valueIn(config, key)] as const);
+  const others = own.filter((key) => !isAmong([...SIMULATED, OF_PARTS], key));
+  const unchecked = others.filter((key) => !isAmong(REPLACED, key)).map((key) => `No history has the key ${key}.`);
+  const replaced = new Set(others.filter((key) => isAmong(REPLACED, key)).map(nameOf));
   const fixed = partsOf(config);
-  if (!hasFile && changed.length === 0 && fixed.join() === 'sqlite')
-    return { deployments: BUILT_IN, config: {}, notes: ['No configuration is given, so each history draws one.'] };
+  if (!hasFile && changed.length === 0 && fixed.join() === 'sqlite') {
+    const notes = ['No configuration is given, so each history draws one.'];
+    return { deployments: BUILT_IN, config: {}, notes, unchecked };
+  }
   const played = changed.map(([key, value]) => [key, playable(key, value)] as const);
   const keys = played.map(([key, value], index) => {
-    const own = changed[index]?.[1];
-    return `${key} is ${JSON.stringify(value)}${own === value ? '' : `, since the histories can't run with ${own}`}.`;
+    const given = changed[index]?.[1];
+    return `${key} is ${JSON.stringify(value)}${given === value ? '' : `, since the histories can't run with ${given}`}.`;
   });
   const notes = [
     ...(valueIn(config, 'store.url') === undefined ? [] : ['SQLite stands in for PostgreSQL, which is not touched.']),
     ...(fixed.includes('workers') ? ['Two workers stand for your workers or nodes.'] : []),
     ...(fixed.includes('siblings') ? ['Two domains in one process stand for yours, with the keys of your first.'] : []),
     ...keys,
-    'Domains, ports, certificates, logins, components and webhooks are those of the simulation.',
+    ...(replaced.size > 0 ? [`The simulation has its own values for: ${[...replaced].join(', ')}.`] : []),
   ];
   const deployments = { fixed, drawn: DRAWN, lacks: lacksOf(config) };
-  return { deployments, config: Object.fromEntries(played) as Settings['config'], notes };
+  return { deployments, config: Object.fromEntries(played) as Settings['config'], notes, unchecked };
 }

@@ -21,11 +21,15 @@ import type { Wrappers } from '../../simulator/world.ts';
 
 const SHARDS = 2;
 
+/** The name of the second worker's process. The first has that of its domain. */
+export const SECOND_WORKER = 'second worker';
+
 /** How long a home may take to close, in milliseconds (src/cluster/node/member.ts). */
 const CLOSE_MS = 3_000;
 
 /** The node of one worker. */
 interface Worker {
+  readonly process: string;
   node?: Node;
   /** Told after each of its steps. */
   onStep?: () => void;
@@ -41,7 +45,7 @@ function asWorker(worker: Worker, wrappers: WorkerWrappers): CoreWrapper {
   const { wrapCore = (core) => core, wrapHome = (core) => core, extensions = [] } = wrappers;
   return (core, config, settings) => {
     if (config.domain !== DOMAINS[0]) return wrapCore(core, config, settings);
-    const own: readonly CoreExtension[] = typeof extensions === 'function' ? extensions() : extensions;
+    const own: readonly CoreExtension[] = typeof extensions === 'function' ? extensions(worker.process) : extensions;
     const features = [...featuresOf(settings), ...own];
     const coreOf = (home: HomeConfig): Core =>
       wrapHome(createCore({ ...config, home }, features), { ...config, home }, settings);
@@ -61,12 +65,17 @@ export class WorldWithWorkers extends World {
   isJoined = false;
   readonly #workers: readonly (readonly [Worker, Site])[];
   readonly #second: Site;
+  readonly #onRunning: Wrappers['onRunning'];
   readonly #random = new Random(2);
   #epoch = 0;
 
   constructor(settings: Settings, wrappers: WorkerWrappers) {
-    const [one, other]: [Worker, Worker] = [{}, {}];
-    super(settings, { ...wrappers, wrapCore: asWorker(one, wrappers) });
+    const [one, other]: [Worker, Worker] = [{ process: DOMAINS[0] }, { process: SECOND_WORKER }];
+    // A worker takes calls only when it has its home.
+    const onRunning: Wrappers['onRunning'] = (name, server) =>
+      name === DOMAINS[0] || wrappers.onRunning?.(name, server);
+    super(settings, { ...wrappers, onRunning, wrapCore: asWorker(one, wrappers) });
+    this.#onRunning = wrappers.onRunning;
     const first = this.sites[0] as Site;
     const siteOf = (domain: string) => (this.siteOf(domain) === first ? this.#second : this.siteOf(domain));
     const network = new Network(this.loop, this.#random.fork(), settings, this.failures, siteOf);
@@ -157,5 +166,6 @@ export class WorldWithWorkers extends World {
       tellNode(server, { type: 'nodes.met', names });
       tellNode(server, { type: 'shard.taken', shard, epoch });
     }
+    for (const [{ process }, { server }] of this.#workers) this.#onRunning?.(process, server);
   }
 }

@@ -142,7 +142,12 @@ export function historiesOf(mostly: Mostly, options: ServersOptions = {}): fc.Ar
   const { start, store, extensions, plugins, tamper, deployments = BUILT_IN } = options;
   if (start !== undefined) return histories(mostly);
   const needsCore = (store ?? extensions ?? plugins ?? tamper) !== undefined;
-  const barred: Deployment = [...(store ? NEED_OWN_STORE : []), ...(needsCore ? (['stanzaHost'] as const) : [])];
+  const barred: Deployment = [
+    ...(store ? NEED_OWN_STORE : []),
+    ...(needsCore ? (['stanzaHost'] as const) : []),
+    // The lowest limits leave no room for a message that a plugin sends.
+    ...(plugins ? (['lowest'] as const) : []),
+  ];
   return deployedHistories(mostly, {
     ...deployments,
     drawn: deployments.drawn.filter((part) => !barred.includes(part)),

@@ -8,6 +8,10 @@ import { contentOf, isWithheld, knows, messagesOf, receivedBefore, timesHad, tim
 const timesSent = (id: string, { messages }: Rest): number =>
   contents[messages.find((each) => each.id === id)?.content ?? 'text'].times ?? 1;
 
+/** A plugin may write to users itself. If it changes the id of a user's message, that one fails to arrive. */
+const isOfPlugin = (id: string, { hasPlugins, messages }: Rest): boolean =>
+  hasPlugins && messages.every((each) => each.id !== id);
+
 /** A message with the id and the text of the one before it is no repetition: a sensor may send each alert so. */
 export function arrivesEachTime(message: Message, rest: Rest): void {
   const { id, user, content } = message;
@@ -22,6 +26,10 @@ export function readsWhatWasSent(session: Session, rest: Rest): void {
   const read = messagesOf(session);
   for (const stanza of read) {
     const id = String(stanza.attrs.id);
+    if (isOfPlugin(id, rest)) {
+      delivery.allow('of-plugin', id, session.nick);
+      continue;
+    }
     const subject = { id, to: session };
     const sent = rest.messages.find((each) => each.id === id && each.user === session.user);
     delivery.expect('unchanged', subject, contentOf(stanza)).toEqual(sent && contentOf(sent.stanza));
@@ -33,7 +41,7 @@ export function readsWhatWasSent(session: Session, rest: Rest): void {
 
 /** Without presence, a client gets nothing again at its next login, under the same name or a new one. */
 export function readsNothingAgain(session: Session, rest: Rest): void {
-  const received = receivedBefore(session, rest);
+  const received = receivedBefore(session, rest).filter((id) => !isOfPlugin(id, rest));
   for (const id of received.filter((one) => received.filter((other) => other === one).length >= timesSent(one, rest)))
     if (session.hasBeenAvailable) delivery.allow('kept-for-presence', id, session.nick);
     else if (timesRequeued(id, rest) > 0) delivery.allow('requeued', id, session.nick);

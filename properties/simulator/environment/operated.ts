@@ -10,6 +10,7 @@ import type { FileHandler } from '../../../src/runtime/files/handler.ts';
 import type { LoginThrottle } from '../../../src/runtime/logins/throttle.ts';
 import { scramKeys } from '../../../src/runtime/sasl/credentials.ts';
 import type { RunningServer } from '../../../src/runtime/server.ts';
+import { stanzaOf } from '../../../src/runtime/stanza-of.ts';
 import { BlockList, BlockedDomains } from '../../../src/server/network/blocked-domains.ts';
 import type { Certificates } from '../../../src/server/network/certificates.ts';
 import { AuditTrail } from '../../../src/server/changes/audit.ts';
@@ -43,6 +44,9 @@ export function operatedOf(process: Process): OperatedServer {
   };
   const feed: StartableDriver['feed'] = (input) => driver.feed(input);
   const runtime: Partial<RunningServer> = {
+    addresses: [],
+    expiryTime: now,
+    send: (stanza) => feed({ type: 'stanza.submitted', element: stanzaOf(stanza) }),
     connectionOf: (stream) => driver.connectionOf(stream),
     removeAccount: (account) => new Removals(core, driver).remove(account),
     deleteFile: async (id, owner) => process.files?.delete(id, owner) ?? false,

@@ -1,16 +1,16 @@
 /** `waystate guarantees`: checks the two guarantees on simulated servers that have the operator's configuration and
  *  plugins. Not here: the check (properties/guarantees/command.ts). @module */
 import { randomInt } from 'node:crypto';
+import { basename } from 'node:path';
+import { inspect } from 'node:util';
 import { checkBoth } from '../../../properties/guarantees/command.ts';
 import { configuredBy } from '../../../properties/guarantees/deployments/configured.ts';
-import { loadFreshPlugins } from '../../../properties/guarantees/fresh-plugins.ts';
 import { pathFault, splitPath } from '../../../properties/guarantees/path.ts';
+import { uncheckedIn } from '../../../properties/guarantees/plugins/fresh.ts';
 import { quoted } from '../../../properties/random/story/text.ts';
-import type { ConfigArguments } from '../../config/config.ts';
-import { createLog } from '../../server/logging/log.ts';
-import type { Plugin } from '../../server/plugins/load.ts';
-import { chosenOrFirst, loadDomains } from '../domains.ts';
-import { done, failed, misused, type Outcome } from '../terminal/outcome.ts';
+import type { Config, ConfigArguments } from '../../config/config.ts';
+import { chosenOrFirst, loadDomains, type Domains } from '../domains.ts';
+import { done, failed, misused, notChecked, type Outcome } from '../terminal/outcome.ts';
 import { warn } from '../terminal/output.ts';
 
 export interface GuaranteesOptions {
@@ -20,12 +20,6 @@ export interface GuaranteesOptions {
   readonly details?: boolean;
 }
 
-function noteOn({ name, exports }: Plugin): string {
-  const unused = (['start', 'authenticator'] as const).filter((each) => exports[each] !== undefined);
-  const but = unused.length === 0 ? '' : `, without its ${unused.map((each) => `"${each}"`).join(' and ')}`;
-  return `The plugin ${name} runs on both servers${but}.`;
-}
-
 /** The command that has these arguments, with the domain that `--domain` has chosen. */
 function commandOf({ file }: ConfigArguments, domain: string | undefined): string {
   const program = import.meta.url.endsWith('.ts') ? 'npm run waystate --' : 'npx waystate';
@@ -33,7 +27,18 @@ function commandOf({ file }: ConfigArguments, domain: string | undefined): strin
   return `${program} guarantees${config}${domain ? ` --domain ${domain}` : ''}`;
 }
 
-/** @returns 1 if a guarantee fails, or a plugin can't be loaded
+/** The further domains that would be simulated in another way than the first. */
+function uncheckedDomains({ all: [first, ...further], chosen }: Domains): string[] {
+  const setupOf = (each: Config): string => {
+    const { config, unchecked } = configuredBy(each, true);
+    return JSON.stringify([config, unchecked, each.plugins ?? []]);
+  };
+  return (chosen === undefined ? further : [])
+    .filter((each) => setupOf(each) !== setupOf(first))
+    .map(({ domain }) => `${domain} has other plugins or keys than ${first.domain}; check each with --domain.`);
+}
+
+/** @returns 1 if a guarantee fails; otherwise 3 if something could not be run
  *  @throws (rejects) ConfigError, as `serve` would */
 export async function checkGuarantees(args: ConfigArguments, options: GuaranteesOptions): Promise<Outcome> {
   const { runs, seed = randomInt(1, 1e9), path, details = false } = options;
@@ -41,21 +46,25 @@ export async function checkGuarantees(args: ConfigArguments, options: Guarantees
   if (fault !== undefined) return misused(`--${fault}.`);
   const domains = loadDomains(args, warn);
   const config = chosenOrFirst(domains);
-  const domain = domains.chosen?.domain;
-  if (domain === undefined && domains.all.length > 1)
-    warn(`only ${config.domain} is checked; name another domain with --domain.`);
-  const log = createLog({ level: 'error', plain: true });
-  const { plugins: files = [] } = config;
-  const plugins = (): Promise<readonly Plugin[]> => loadFreshPlugins(files, log);
+  const { plugins = [] } = config;
   const write = (text: string): void => void process.stdout.write(text);
+  const check = async (): Promise<Outcome> => {
+    const ofPlugins = await uncheckedIn(plugins).catch((error: unknown) => error as Error);
+    if (ofPlugins instanceof Error) return notChecked(ofPlugins.message);
+    const { notes, unchecked: ofKeys, ...configured } = configuredBy(config, args.file !== undefined);
+    const running = plugins.map((file) => `The plugin ${basename(file)} runs in each process of both servers.`);
+    const unchecked = [...ofPlugins, ...ofKeys, ...uncheckedDomains(domains)];
+    write(`${[...notes, ...running, ...unchecked].join('\n')}\n\n`);
+    const run = { command: commandOf(args, domains.chosen?.domain), seed, runs, path, details, write };
+    const { outcome, sentence } = await checkBoth(configured, { ...run, plugins, unchecked });
+    return { holds: done, fails: failed, 'not checked': notChecked }[outcome](sentence);
+  };
+  const crash = Promise.withResolvers<Outcome>();
+  // Node would exit with 1, which says that a guarantee fails.
+  if (plugins.length > 0)
+    process.on('uncaughtException', (error) => crash.resolve(notChecked(`Nothing has caught this: ${inspect(error)}`)));
   try {
-    const loaded = await plugins().catch((error: unknown) => error as Error);
-    if (loaded instanceof Error) return failed(loaded.message);
-    const { notes, ...configured } = configuredBy(config, args.file !== undefined);
-    write(`${[...notes, ...loaded.map(noteOn)].join('\n')}\n\n`);
-    const run = { command: commandOf(args, domain), seed, runs, path, details, write };
-    const { isHolding, sentence } = await checkBoth({ ...configured, ...(files.length > 0 && { plugins }) }, run);
-    return isHolding ? done(sentence) : failed(sentence);
+    return await Promise.race([check(), crash.promise]);
   } finally {
     // A plugin's timers and connections would keep the process alive. The delay lets the last output leave.
     setTimeout(() => process.exit(), 500).unref();

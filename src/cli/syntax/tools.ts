@@ -113,7 +113,9 @@ export function addToolCommands(program: Command): void {
     .summary('check the two guarantees with your configuration')
     .description('Checks the two guarantees in random histories, on simulated servers with your configuration.');
   addDomainOption(addConfigOptions(guarantees, []), 'the first')
-    .addOption(new Option('--runs <number>', 'The number of histories for each.').default(100).argParser(countOf))
+    .addOption(
+      new Option('--runs <number>', 'The number of random histories for each.').default(100).argParser(countOf),
+    )
     .addOption(
       new Option('--seed <number>', 'Play the same histories as the run that printed this seed.').argParser(countOf),
     )

@@ -1,7 +1,8 @@
 /** What a command of the command line came to: data, printed by output.ts. @module */
 
-/** 0: done. 1: it could not be done, or a replay differs. 2: the command line, the configuration or the trace is wrong. */
-export type ExitCode = 0 | 1 | 2;
+/** 0: done. 1: it could not be done, or a replay differs. 2: the command line, the configuration or the trace is wrong.
+ *  3: a check has no verdict. */
+export type ExitCode = 0 | 1 | 2 | 3;
 
 /** The end of a command. */
 export interface Outcome {
@@ -21,6 +22,9 @@ export const failed = (complaint: string): Outcome => ({ exitCode: 1, complaint 
 
 /** The command line itself is wrong. */
 export const misused = (complaint: string): Outcome => ({ exitCode: 2, complaint });
+
+/** A check could not run all that it was given, and has found no failure in the rest. */
+export const notChecked = (why: string): Outcome => ({ exitCode: 3, complaint: `not checked. ${why}` });
 
 /** What several parts of a command have come to: all that they say, and the worst exit code. */
 export function joined(outcomes: readonly Outcome[], between = '\n'): Outcome {

@@ -38,6 +38,23 @@ test('a store that forgets messages fails with a story', async () => {
   await expect(guarantees[0].check({ store })).rejects.toThrow(/✗ .* was owed message m\d+, and it never came/);
 });
 
+test('the sweep finds an extension that drops calls for a busy user, and its path plays that again', async () => {
+  const extensions: GuaranteeOptions['extensions'] = (busy = new Set<string | undefined>()) => [
+    {
+      name: 'quiet',
+      stanza(_, { stanza, from, to }) {
+        if (stanza.getChildText('show') === 'dnd') busy.add(from.bare);
+        return stanza.getChild('propose') && busy.has(to?.bare) ? null : undefined;
+      },
+    },
+  ];
+  const story = /1 {2}Romeo becomes available \(busy\)[^]*2 {2}Juliet writes m1 to Romeo \(call\)[^]*never came/;
+  const { message } = (await guarantees[0].check({ extensions, runs: 1 }).catch((error: unknown) => error)) as Error;
+  expect(message).toMatch(story);
+  const path = /path: '(.*)'/.exec(message)?.[1] ?? '';
+  await expect(guarantees[0].check({ extensions, seed: 1, path })).rejects.toThrow(story);
+});
+
 test('simulated time waits for the real I/O of a store and of an extension', async () => {
   const store = async () => wrapStore(memoryStore(), async (request, next) => sleep(2, await next(request)));
   expect(await storedFor({ store, extensions: [{ name: 'slow', stanza: () => sleep(200) }] })).toEqual(['m1']);
@@ -84,6 +101,7 @@ test.for<[string, object, string]>([
   ['one store for all servers', { store: () => shared }, 'store must be a function'],
   ['a store without a contract', { store: () => ({ perform() {}, close() {} }) }, 'The store is neither built in'],
   ['one extension in place of a list', { extensions: { name: 'mine' } }, 'extensions must be a list'],
+  ['a plugin in place of its file', { plugins: [{ start() {} }] }, 'plugins must be a list of files'],
   ['a misspelt option', { extension: [] }, '"extension" is none of the options'],
   ['no history', { runs: 0 }, 'runs is 0'],
 ])('%s is refused before any history', async ([, options, complaint]) => {

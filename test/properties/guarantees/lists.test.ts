@@ -1,8 +1,11 @@
 /** A default run of the two guarantees draws each member of the product's own lists, or a reason says why it doesn't.
  *  The ways in for a message are a type, which the compiler checks (`entries`). Spec: DESIGN D29. @module */
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { presenceMachine } from '../../../machines/presence.ts';
+import { messageTypes } from '../../../machines/resource/recipients.ts';
 import { sessionMachine } from '../../../machines/session.ts';
+import { SHOWS } from '../../../machines/stanzas/portable.ts';
 import { ENDINGS, profileOf } from '../../../properties/guarantees/client.ts';
 import { PRIORITIES, contents, presenceContents } from '../../../properties/guarantees/contents.ts';
 import { entries, senders } from '../../../properties/guarantees/deployments/backends.ts';
@@ -12,6 +15,7 @@ import { BUILT_IN, settingsOf } from '../../../properties/guarantees/deployments
 import { roomFields, undrawnOptions } from '../../../properties/guarantees/deployments/room-options.ts';
 import { historiesOf } from '../../../properties/guarantees/generator/deployed.ts';
 import { presenceStates } from '../../../properties/guarantees/generator/ends.ts';
+import { sweepOf } from '../../../properties/guarantees/generator/sweep.ts';
 import { CLIENTS, priority } from '../../../properties/guarantees/history.ts';
 import type { History, Step } from '../../../properties/guarantees/history.ts';
 import { DEFAULT_HISTORIES } from '../../../properties/guarantees/spawn.ts';
@@ -20,6 +24,7 @@ import type { Outcome } from '../../../properties/guarantees/status.ts';
 import { histories as simulated } from '../../../properties/simulator/generator/history.ts';
 import { draw } from '../../../properties/support/fast-check.ts';
 import { configKeys } from '../../../src/config/config-schema.ts';
+import { NS } from '../../../src/core/xml/namespaces.ts';
 
 const [messages = [], visits = []] = (['messages', 'visits'] as const).map((mostly) =>
   draw(historiesOf(mostly), { seed: 1, numRuns: DEFAULT_HISTORIES, unbiased: true }),
@@ -163,6 +168,39 @@ test('sessions end in each way, and nearly each way meets each state of presence
       stepsOf(run).map(({ does }) => does),
     ),
   ).toEqual([]);
+});
+
+const sweep = sweepOf();
+const swept = stepsOf(sweep.slice(0, 1)).filter((step) => step.does === 'message');
+
+test('the sweep has each state of presence and each show, and the same messages in all', () => {
+  const states = sweep.map(({ rounds: [steps = []] }) => stateBefore(stepsBySession(steps, CLIENTS[1]!).flat()));
+  expect(new Set(states)).toEqual(new Set(Object.keys(presenceStates)));
+  const shown = stepsOf(sweep).flatMap((step) => ('shows' in step ? presenceContents[step.shows!](1) : []));
+  expect([...SHOWS].filter((show) => !shown.join().includes(`<show>${show}</show>`))).toEqual([]);
+  for (const { rounds } of sweep) expect(rounds.at(-1)).toEqual(swept);
+});
+
+test('with each type, the sweep has each namespace by which the server tells messages apart', () => {
+  const readers = ['content', 'news', 'carbons'].map((name) => `machines/stanzas/${name}.ts`);
+  const source = [...readers, 'src/core/messages/meaning.ts'].map((file) => readFileSync(file, 'utf8')).join();
+  const written = source.match(/(?<=')(urn:|jabber:|http:\/\/|eu\.)[^' ]+/g) ?? [];
+  const named = (source.match(/(?<=NS\.)\w+/g) ?? []).map((name) => NS[name as keyof typeof NS]);
+  for (const type of [...messageTypes, 'none']) {
+    const ofType = swept.filter((step) => step.type === type);
+    const xml = ofType.map(({ content, payload }) => payload ?? contents[content].xml('m1')).join();
+    expect([...new Set([...written, ...named])].filter((each) => !xml.includes(`xmlns="${each}`)).toSorted()).toEqual(
+      [
+        // This one is inherited, and never written.
+        NS.client,
+        // These stand inside a payload: the source of a file, and the moderator of a retraction.
+        NS.urlData,
+        NS.moderation,
+        // This one begins the names of a room's nodes, whose events the random histories have.
+        'urn:xmpp:mucsub:nodes:',
+      ].toSorted(),
+    );
+  }
 });
 
 test("the lowest offline limit has room for a room's events that reach the store behind a later chat", () => {

@@ -23,7 +23,9 @@ const vitest = (...args: string[]) =>
 
 test('the test files of the guide pass, and that of the guarantees has at most ten lines', async () => {
   project.write('guide.test.ts', ofProperty + ofGuarantees.replace("import { test } from 'vitest';", ''));
-  expect(await vitest('guide')).toMatchObject({ code: 0, stdout: expect.stringContaining('4 passed') });
+  const { code, stdout } = await vitest('guide', '--reporter=default');
+  expect([code, stdout]).toEqual([0, expect.stringContaining('4 passed')]);
+  expect(stdout).toMatch(/Holds for seed 1, a sweep of [^]*\d {2}arrivals[^]*4 random histories[^]*\d {2}closing tags/);
   expect(ofGuarantees.trim().split('\n').length).toBeLessThanOrEqual(10);
 });
 

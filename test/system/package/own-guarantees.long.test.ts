@@ -7,7 +7,15 @@ import { Project } from './installed.ts';
 let project: Project;
 beforeAll(() => {
   project = new Project([], { isHoisted: false });
-  project.write('passing.js', 'export const filter = async () => undefined;\nexport function start() {}');
+  project.write(
+    'passing.js',
+    `let banned;
+    export const start = () => void (banned = ['cheap pills']);
+    export const filter = async ({ body }) => (banned.includes(body) ? null : undefined);`,
+  );
+  project.write('down.js', "export function start() { throw new Error('the backend is down'); }");
+  project.write('crashing.js', "export const start = () => void Promise.reject(new Error('out of ink'));");
+  project.write('logins.js', 'export const authenticator = { mechanisms: () => [], begin() {} };');
   project.write(
     'dropping.js',
     `export const extensions = [{
@@ -45,7 +53,7 @@ test('both hold with a configuration and a plugin, and no data is written', asyn
   expect(stdout).toContain("offline.limit is 500, since the histories can't run with 5.");
   expect(stdout).toContain('offline.waitMs is 1000.');
   expect(stdout).toContain('Two workers stand for');
-  expect(stdout).toContain('The plugin passing.js runs on both servers, without its "start".');
+  expect(stdout).toContain('The plugin passing.js runs in each process of both servers.');
   expect(stdout).toMatch(/\d cases were judged, and [\d,]+ were left out; --details lists them\./);
   expect([code, stdout.trimEnd().split('\n').at(-1)]).toEqual([0, 'Both guarantees hold.']);
   expect(existsSync(join(project.folder, 'data'))).toBe(false);
@@ -65,7 +73,24 @@ test('a plugin that drops chats fails with a story, and the printed command play
 test('each play has fresh plugins, and a failure that a new process does not repeat is no verdict', async () => {
   const { code, stdout, stderr } = await guarantees({ plugins: ['./remembering.mjs'] }, '--runs', '4', '--seed', '1');
   expect(stdout).toContain('UNCONFIRMED  Presence may choose');
-  expect([code, stderr]).toEqual([1, expect.stringContaining('passes in a new process')]);
+  expect([code, stderr]).toEqual([3, expect.stringContaining('passes in a new process')]);
+});
+
+test.for([
+  ['./down.js', 'The plugin down.js has failed in start: the backend is down'],
+  ['./crashing.js', 'Nothing has caught this: Error: out of ink'],
+] as const)('the plugin %s is not checked', async ([plugin, cause]) => {
+  const { code, stdout, stderr } = await guarantees({ plugins: [plugin] });
+  expect([code, stderr]).toEqual([3, expect.stringContaining(`not checked. ${cause}`)]);
+  expect(stdout).not.toMatch(/FAIL|hold/);
+});
+
+test('an authenticator, a key and a domain that no history has are named, and the rest is checked', async () => {
+  const domains = { 'other.example': { offline: { waitMs: 0 } } };
+  const config = { plugins: ['./logins.js'], archiveOnly: ['bot@localhost'], domains, memory: true };
+  const { code, stdout, stderr } = await guarantees(config, '--runs', '1', '--seed', '1');
+  expect(stderr).toMatch(/not checked\. The authenticator of logins\.js .* archiveOnly\. other\.example has other/);
+  expect([code, stdout]).toEqual([3, expect.stringContaining('cases were judged')]);
 });
 
 test.for<[string, object, string[], string]>([
