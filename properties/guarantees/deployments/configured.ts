@@ -112,7 +112,8 @@ export function configuredBy(config: Config, hasFile: boolean): Configured {
   const played = changed.map(([key, value]) => [key, playable(key, value)] as const);
   const keys = played.map(([key, value], index) => {
     const given = changed[index]?.[1];
-    return `${key} is ${JSON.stringify(value)}${given === value ? '' : `, since the histories can't run with ${given}`}.`;
+    const why = given === value ? '' : `, since the histories can't run with ${given}`;
+    return `${key} is ${JSON.stringify(value)}${why}.`;
   });
   const notes = [
     ...(valueIn(config, 'store.url') === undefined ? [] : ['SQLite stands in for PostgreSQL, which is not touched.']),

@@ -17,7 +17,7 @@ const by = 'romeo@verona.test/phone';
 
 const available: Step = { by, does: 'available', priority: 0 };
 
-const { connected: _connected, available: _available, ...otherStates } = presenceStates;
+const otherStates = Object.entries(presenceStates).filter(([name]) => name !== 'connected' && name !== 'available');
 
 /** The steps that lead from a login to each state of the machine. `connected` and `available` have each form that a
  *  plugin can tell apart. */
@@ -27,7 +27,7 @@ const states: readonly (readonly Step[])[] = [
   [{ by, does: 'invisible' }],
   [{ ...available, priority: Math.max(...PRIORITIES) }],
   ...(Object.keys(presenceContents) as PresenceContent[]).map((shows) => [{ ...available, shows }]),
-  ...Object.values(otherStates).flatMap((ways) => draw(ways, { seed: 1, numRuns: 1 }).map((role) => role(by))),
+  ...otherStates.flatMap(([, ways]) => draw(ways, { seed: 1, numRuns: 1 }).map((role) => role(by))),
 ];
 
 type Payload = Pick<MessageStep, 'content' | 'payload'>;

@@ -47,12 +47,15 @@ export async function checkGuarantees(args: ConfigArguments, options: Guarantees
   const domains = loadDomains(args, warn);
   const config = chosenOrFirst(domains);
   const { plugins = [] } = config;
-  const write = (text: string): void => void process.stdout.write(text);
+  // After an uncaught error the histories go on until the exit.
+  let isOver = false;
+  const write = (text: string): void => void (isOver || process.stdout.write(text));
   const check = async (): Promise<Outcome> => {
     const ofPlugins = await uncheckedIn(plugins).catch((error: unknown) => error as Error);
     if (ofPlugins instanceof Error) return notChecked(ofPlugins.message);
     const { notes, unchecked: ofKeys, ...configured } = configuredBy(config, args.file !== undefined);
     const running = plugins.map((file) => `The plugin ${basename(file)} runs in each process of both servers.`);
+    if (running.length > 0) running.push("A plugin's own timers run in real time, so a long one never fires.");
     const unchecked = [...ofPlugins, ...ofKeys, ...uncheckedDomains(domains)];
     write(`${[...notes, ...running, ...unchecked].join('\n')}\n\n`);
     const run = { command: commandOf(args, domains.chosen?.domain), seed, runs, path, details, write };
@@ -66,6 +69,7 @@ export async function checkGuarantees(args: ConfigArguments, options: Guarantees
   try {
     return await Promise.race([check(), crash.promise]);
   } finally {
+    isOver = true;
     // A plugin's timers and connections would keep the process alive. The delay lets the last output leave.
     setTimeout(() => process.exit(), 500).unref();
   }

@@ -9,6 +9,7 @@ import { SHOWS } from '../../../machines/stanzas/portable.ts';
 import { ENDINGS, profileOf } from '../../../properties/guarantees/client.ts';
 import { PRIORITIES, contents, presenceContents } from '../../../properties/guarantees/contents.ts';
 import { entries, senders } from '../../../properties/guarantees/deployments/backends.ts';
+import { configuredBy } from '../../../properties/guarantees/deployments/configured.ts';
 import { incidentKinds } from '../../../properties/guarantees/deployments/incidents.ts';
 import { lowestLimits } from '../../../properties/guarantees/deployments/limits.ts';
 import { BUILT_IN, settingsOf } from '../../../properties/guarantees/deployments/parts.ts';
@@ -24,6 +25,7 @@ import type { Outcome } from '../../../properties/guarantees/status.ts';
 import { histories as simulated } from '../../../properties/simulator/generator/history.ts';
 import { draw } from '../../../properties/support/fast-check.ts';
 import { configKeys } from '../../../src/config/config-schema.ts';
+import { parseConfig } from '../../../src/config/config.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 
 const [messages = [], visits = []] = (['messages', 'visits'] as const).map((mostly) =>
@@ -179,6 +181,15 @@ test('the sweep has each state of presence and each show, and the same messages 
   const shown = stepsOf(sweep).flatMap((step) => ('shows' in step ? presenceContents[step.shows!](1) : []));
   expect([...SHOWS].filter((show) => !shown.join().includes(`<show>${show}</show>`))).toEqual([]);
   for (const { rounds } of sweep) expect(rounds.at(-1)).toEqual(swept);
+});
+
+test('the lowest limits of a configuration have room for the messages of the sweep', () => {
+  const lowest = parseConfig('{ "offline": { "limit": 1 }, "accounts": { "strangerMessagesPerHour": 1 } }', 'own.json');
+  const sent = swept.reduce((sum, { content }) => sum + (contents[content].times ?? 1), 0);
+  expect(Object.values(configuredBy(lowest, true).config ?? {}).map((limit) => Number(limit) >= sent)).toEqual([
+    true,
+    true,
+  ]);
 });
 
 test('with each type, the sweep has each namespace by which the server tells messages apart', () => {
