@@ -225,7 +225,7 @@ const OPTIONS: readonly string[] = [
 
 /** What the commands and tests of the package can choose besides. */
 export type Setup = Pick<ServersOptions, 'deployments' | 'config' | 'postgres'>
-  & Pick<CheckOptions, 'again' | 'print'> & {
+  & Pick<CheckOptions, 'again' | 'print' | 'sweep'> & {
     /** Takes what a check that has passed has played and judged. */
     readonly report?: ((text: string) => void) | undefined;
   };
@@ -243,7 +243,7 @@ export function guarantee(
   obligations: Obligations<Kind>,
   sweepOf: (deployments?: Deployments) => readonly History[] = () => [],
 ): OwnGuarantee {
-  const run = async ({ again, print, report, ...setup }: Setup, options: GuaranteeOptions = {}) => {
+  const run = async ({ again, print, report, sweep, ...setup }: Setup, options: GuaranteeOptions = {}) => {
     const { seed = 1, runs = HISTORIES_FOR_ALL_KINDS, path, ...own } = options;
     // With a misspelt option the check would pass, on servers without the program's parts.
     const unknown = Object.keys(own).find((key) => !OPTIONS.includes(key));
@@ -256,7 +256,7 @@ export function guarantee(
     // A server that can't start is no counterexample.
     if (parts.store ?? parts.extensions ?? parts.plugins ?? parts.config)
       await (await startServers([], parts))[Symbol.asyncDispose]();
-    const chosen = { name: statement, seed, path, sweep: sweepOf(setup.deployments), again, print };
+    const chosen = { name: statement, seed, path, sweep: sweep ?? sweepOf(setup.deployments), again, print };
     await check(
       property(parts),
       obligations,

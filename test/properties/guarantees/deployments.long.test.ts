@@ -34,7 +34,8 @@ withPostgres('the guarantees on PostgreSQL', (cluster, open) => {
       return open({ url: cluster.url(databaseOf(domain)) });
     };
     for (const deployments of [always('postgres'), always('postgres', 'workers')])
-      for (const { checkWith } of guarantees) await checkWith({ deployments, postgres }, { runs: runs(12) });
+      // The sweep would wait for thousands of commits. It runs on the other stores.
+      for (const { checkWith } of guarantees) await checkWith({ deployments, postgres, sweep: [] }, { runs: runs(12) });
     // Two servers in each play, and three plays for the two guarantees.
     expect(opened).toBeGreaterThanOrEqual(2 * 2 * 3 * runs(12));
   });
@@ -80,7 +81,10 @@ test('a failure shrinks to the one part that it needs, and its path plays it at 
   const tamper = (xml: string): string[] => (xml.includes('<subject>') && xml.includes('<event') ? [] : [xml]);
   const storyOf = async (path?: string) => {
     let output = '';
-    const checked = guarantees[0].checkWith({ print: (text) => (output += text) }, { tamper, ...(path && { path }) });
+    const checked = guarantees[0].checkWith(
+      { sweep: [], print: (text) => (output += text) },
+      { tamper, ...(path && { path }) },
+    );
     const { message } = (await checked.catch((error: unknown) => error)) as Error;
     return { story: message.slice(message.indexOf('\n')), plays: /\n {2}(\.*)/.exec(output)?.[1]?.length };
   };

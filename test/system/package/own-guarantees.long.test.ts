@@ -33,7 +33,7 @@ beforeAll(() => {
       stanza(_, { stanza: { name, attrs: { from, to, type } } }) {
         if (name === 'presence' && !to && !type) memory.announced.add(bare(from));
         // This needs a fresh memory, and a process that has played before.
-        if (name === 'message' && memory.announced.size === 0 && globalThis.loads > 6) return null;
+        if (name === 'message' && memory.announced.size === 0 && globalThis.loads > 12) return null;
       },
     }];
     globalThis.loads = (globalThis.loads ?? 0) + 1;`,
