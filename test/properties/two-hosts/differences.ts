@@ -5,7 +5,7 @@ import { isMalformed, isSubscriptionType } from '../../../machines/stanzas/error
 import { bareOf } from '../../../src/account-host/stanzas/address.ts';
 import { relayedAuthorsOf } from '../../../src/core/privacy/author.ts';
 import { seats } from './history.ts';
-import { isServersOwn, nameOf, textOf, unprefixed } from './player.ts';
+import { childOf, forwardedBy, isServersOwn, nameOf, textOf, unprefixed } from './player.ts';
 import type { Player, Tree } from './player.ts';
 
 /** Gives what is left to compare of an element that one host has written. */
@@ -30,17 +30,16 @@ const isError = ({ name }: Tree): boolean => name === 'error';
 const isStamp = ({ name, uri }: Tree): boolean => name === 'delay' && uri === 'urn:xmpp:delay';
 const isText = ({ name, uri }: Tree): boolean => name === 'text' && uri.startsWith('urn:ietf:params:xml:ns:xmpp-st');
 
-const childOf = (tree: Tree | undefined, name: string): Tree | undefined =>
-  tree?.children.find((child): child is Tree => typeof child !== 'string' && child.name === name);
+/** A sender may put a stamp of its own into a message. */
+const isLateMessage = ({ name, children }: Tree): boolean =>
+  name === 'message'
+  && children.some((each) => typeof each !== 'string' && isStamp(each) && each.attrs.from === 'localhost');
 /** Changes an element, and all that it has. */
 const throughout = (tree: Tree, change: (each: Tree) => Tree): Tree =>
   change(withChildren(tree, (child) => throughout(child, change)));
 /** The message in a carbon, or in a result of the archive. */
 const forwardedIn = (tree: Tree): Tree | undefined =>
-  childOf(
-    childOf(childOf(tree, 'sent') ?? childOf(tree, 'received') ?? childOf(tree, 'result'), 'forwarded'),
-    'message',
-  );
+  forwardedBy(childOf(tree, 'sent') ?? childOf(tree, 'received') ?? childOf(tree, 'result'));
 /** The device that a push notification is for. */
 const wokenBy = (tree: Tree): string | undefined => childOf(childOf(tree, 'pubsub'), 'publish')?.attrs['node'];
 const isSilent = (tree: Tree): boolean =>
@@ -77,8 +76,7 @@ export const excused: Record<string, Allowance> = {
     { player },
   ) => {
     const { from, to } = (forwardedIn(tree) ?? tree).attrs;
-    const isLate = tree.children.some((child) => typeof child !== 'string' && isStamp(child));
-    return tree.name === 'message' && isLate && player.hasBlocked(from, to) ? undefined : tree;
+    return isLateMessage(tree) && player.hasBlocked(from, to) ? undefined : tree;
   },
   'only the whole server delivers a request for a subscription that was made before a block (XEP-0191 §3.3)': (
     tree,
@@ -98,8 +96,14 @@ export const excused: Record<string, Allowance> = {
   },
   'a message that was read may come again after a crash (DESIGN D16)': (tree, { player }) => {
     const { id, from } = (forwardedIn(tree) ?? tree).attrs;
-    const isLate = tree.name === 'message' && childOf(tree, 'delay') !== undefined;
-    return isLate && player.readBeforeCrash.has(nameOf(id, from)) ? undefined : tree;
+    return isLateMessage(tree) && player.readBeforeCrash.has(nameOf(id, from)) ? undefined : tree;
+  },
+  'only the whole server knows that a session has read a stored message in the archive (DESIGN D16)': (
+    tree,
+    { player },
+  ) => {
+    const isFetched = player.fetched.get(tree.line)?.has(nameOf(tree.attrs.id, tree.attrs.from));
+    return isLateMessage(tree) && isFetched ? undefined : tree;
   },
   'a server chooses whether it probes for a user who hears no presence (RFC 6121 §4.3)': (tree, { player: { act } }) =>
     tree.attrs.type === 'probe' && act?.do === 'send' && act.xml.includes('<unblock') ? undefined : tree,
@@ -108,7 +112,7 @@ export const excused: Record<string, Allowance> = {
     { host, player },
   ) => {
     const { type, id, to } = tree.attrs;
-    const isKept = tree.name === 'message' && type === 'error' && childOf(tree, 'delay') !== undefined;
+    const isKept = type === 'error' && isLateMessage(tree);
     return host === 'host' && isKept && player.unarchived.has(nameOf(id, to)) ? undefined : tree;
   },
   'the id of a session is random (XEP-0198 §5)': (tree) =>

@@ -49,6 +49,11 @@ export function textOf(tree: Tree | string): string {
   return `<${tree.name}${uri}${attrs.join('')}>${tree.children.map(textOf).join('')}</>`;
 }
 
+export const childOf = (tree: Tree | undefined, name: string): Tree | undefined =>
+  tree?.children.find((child): child is Tree => typeof child !== 'string' && child.name === name);
+
+export const forwardedBy = (tree: Tree | undefined): Tree | undefined => childOf(childOf(tree, 'forwarded'), 'message');
+
 /** Broken XML stays as it is. */
 export function unprefixed(stanza: Element): XmlElement {
   try {
@@ -76,6 +81,7 @@ interface Client {
   isLost?: boolean;
   h: number;
   id: string | undefined;
+  fetched: Set<string>;
 }
 
 export const readers = [...seats, 'far'];
@@ -92,6 +98,8 @@ export class Player {
   readonly unarchived = new Set<string>();
   /** The messages that a client had read before a crash, by {@link nameOf}. */
   readonly readBeforeCrash = new Set<string>();
+  /** By connection, the messages that its client has read in the archive, by {@link nameOf}. */
+  readonly fetched = new Map<number | undefined, Set<string>>();
   /** The users for whom presence may have been deferred. */
   readonly deferring = new Set<string>();
   /** The act that was played last. */
@@ -150,6 +158,9 @@ export class Player {
   async #open(seat: number, h = 0, id?: string): Promise<Client> {
     const client = { isOpen: true, isSilent: false, h, id } as Client;
     const line = (this.#lines += 1);
+    const resumed = id === undefined ? undefined : this.#clients[seat]?.fetched;
+    const fetched = (client.fetched = resumed ?? new Set());
+    this.fetched.set(line, fetched);
     const send = (xml: string) => queueMicrotask(() => client.isOpen && !client.isSilent && client.line.send(xml));
     client.line = await this.#world.open(seats[seat]!.replace(/\/.*/, ''), (xml) => {
       if (client.isSilent || !client.isOpen) return;
@@ -161,6 +172,8 @@ export class Player {
       if (tree.name === 'presence' && from === seats[seat] && !tree.attrs.type) this.#metPresence[seat] = true;
       if (tree.name === 'message' && tree.attrs.type === 'error') this.returned.add(nameOf(id, seats[seat]));
       if (tree.name === 'message' && id !== undefined) this.#messagesRead.push(nameOf(id, from));
+      const archived = forwardedBy(childOf(tree, 'result'))?.attrs;
+      if (archived) fetched.add(nameOf(archived.id, archived.from));
       if (tree.name === 'enabled') [client.h, client.id] = [0, id];
       if (tree.name === 'r') send(`<a ${SM} h="${client.h}"/>`);
       if (isRequest(tree)) send(`<iq type="result" id="${id}"${from ? ` to="${from}"` : ''}/>`);

@@ -46,6 +46,18 @@ const scenes: Act[][] = [
     toJuliet,
     { do: 'crash' },
   ],
+  [
+    { do: 'log in', seat: 0, acks: 'acks', presence: false },
+    logIn(1),
+    { do: 'go silent', seat: 1 },
+    { do: 'far', xml: '<message from="paris@far.test/a" to="juliet@localhost" type="normal" id="d1"/>' },
+    set(0, '<query xmlns="urn:xmpp:mam:2"/>'),
+    { do: 'pass', ms: 200_000 },
+  ],
+  [
+    logIn(0),
+    send(0, '<message to="juliet@localhost/a" type="error" id="d1"><delay xmlns="urn:xmpp:delay"/></message>'),
+  ],
 ];
 
 test('both hosts agree, no difference is known, and each allowance is needed', { timeout }, async () => {
