@@ -244,8 +244,11 @@ export function noteSpokenFor(router: Router, presence: XmlElement, to: Address)
   if (type === undefined && to.resource === undefined) session.subscribers.add(to.bare);
   if (type !== 'unavailable') return;
   session.subscribers.delete(to.jid);
-  if (isOwedGoodbye(record, to.jid))
-    router.accountOf(session.user)?.tell(record, { type: 'directed.forgotten', room: to.jid });
+  // A goodbye to a bare JID also reaches that user's sessions which were told by name.
+  const listeners = to.resource === undefined ? listenersOf(router, to.bare) : [];
+  for (const { jid } of [to, ...listeners])
+    if (isOwedGoodbye(record, jid))
+      router.accountOf(session.user)?.tell(record, { type: 'directed.forgotten', room: jid });
 }
 
 /** Those who were sent a session's presence, and no goodbye since. */

@@ -5,7 +5,7 @@ import { isMalformed, isSubscriptionType } from '../../../machines/stanzas/error
 import { bareOf } from '../../../src/account-host/stanzas/address.ts';
 import { relayedAuthorsOf } from '../../../src/core/privacy/author.ts';
 import { seats } from './history.ts';
-import { childOf, forwardedBy, isServersOwn, nameOf, textOf, unprefixed } from './player.ts';
+import { anyIdOf, childOf, forwardedBy, isServersOwn, nameOf, textOf, unprefixed } from './player.ts';
 import type { Player, Tree } from './player.ts';
 
 /** Gives what is left to compare of an element that one host has written. */
@@ -95,8 +95,10 @@ export const excused: Record<string, Allowance> = {
     return isDeferred && player.hasBlocked(from, to) ? undefined : tree;
   },
   'a message that was read may come again after a crash (DESIGN D16)': (tree, { player }) => {
-    const { id, from } = (forwardedIn(tree) ?? tree).attrs;
-    return isLateMessage(tree) && player.readBeforeCrash.has(nameOf(id, from)) ? undefined : tree;
+    const message = forwardedIn(tree) ?? tree;
+    return isLateMessage(tree) && player.readBeforeCrash.has(nameOf(anyIdOf(message), message.attrs.from))
+      ? undefined
+      : tree;
   },
   'only the whole server knows that a session has read a stored message in the archive (DESIGN D16)': (
     tree,

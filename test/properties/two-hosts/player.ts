@@ -54,6 +54,9 @@ export const childOf = (tree: Tree | undefined, name: string): Tree | undefined 
 
 export const forwardedBy = (tree: Tree | undefined): Tree | undefined => childOf(childOf(tree, 'forwarded'), 'message');
 
+/** The sender's id of a message, or else the archive's. */
+export const anyIdOf = (tree: Tree): string | undefined => tree.attrs.id ?? childOf(tree, 'stanza-id')?.attrs.id;
+
 /** Broken XML stays as it is. */
 export function unprefixed(stanza: Element): XmlElement {
   try {
@@ -171,7 +174,7 @@ export class Player {
       if (['message', 'presence', 'iq'].includes(tree.name)) client.h += 1;
       if (tree.name === 'presence' && from === seats[seat] && !tree.attrs.type) this.#metPresence[seat] = true;
       if (tree.name === 'message' && tree.attrs.type === 'error') this.returned.add(nameOf(id, seats[seat]));
-      if (tree.name === 'message' && id !== undefined) this.#messagesRead.push(nameOf(id, from));
+      if (tree.name === 'message' && anyIdOf(tree) !== undefined) this.#messagesRead.push(nameOf(anyIdOf(tree), from));
       const archived = forwardedBy(childOf(tree, 'result'))?.attrs;
       if (archived) fetched.add(nameOf(archived.id, archived.from));
       if (tree.name === 'enabled') [client.h, client.id] = [0, id];

@@ -25,6 +25,7 @@ const unarchived = send(2, `<message to="juliet@localhost/b" id="d1"><body>Hush<
 const push = set(0, '<enable xmlns="urn:xmpp:push:0" jid="push@far.test" node="phone"/>');
 const toJuliet = send(2, '<message to="juliet@localhost" type="chat" id="d1"><body>Good night</body></message>');
 const inactive = '<inactive xmlns="urn:xmpp:csi:0"/>';
+const join = '<x xmlns="http://jabber.org/protocol/muc"/>';
 const directed = '<presence from="paris@far.test/a" to="juliet@localhost/a"/>';
 
 /** What random histories seldom reach. */
@@ -57,6 +58,14 @@ const scenes: Act[][] = [
   [
     logIn(0),
     send(0, '<message to="juliet@localhost/a" type="error" id="d1"><delay xmlns="urn:xmpp:delay"/></message>'),
+  ],
+  [
+    ...[logIn(0), logIn(2), send(0, '<presence to="romeo@localhost/a"/>')],
+    send(0, '<presence to="romeo@localhost" type="unsubscribed"/>'),
+  ],
+  [
+    ...[logIn(0), logIn(2), send(0, `<presence to="room@far.test/nick">${join}</presence>`)],
+    ...[{ do: 'close', seat: 0 } as const, send(0, inactive), send(2, '<presence to="juliet@localhost/a"/>')],
   ],
 ];
 
