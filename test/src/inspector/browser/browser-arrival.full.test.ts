@@ -176,9 +176,10 @@ describe.runIf(isInstalled)("why didn't this message arrive, in a browser", () =
     await go('#/why');
     await page.getByLabel('Find a message').fill('id:early');
     expect(await unfolded('no such account')).toContain('id early');
-    expect(await page.locator('.horizon').innerText()).toMatch(
-      /^Failures and stored messages are known since .*\d\d:\d\d:\d\d, deliveries since .*\d\d:\d\d:\d\d\.$/,
-    );
+    // Until the store has been read, the page adds that more messages may wait.
+    await expect
+      .poll(() => page.locator('.horizon').innerText())
+      .toMatch(/^Failures and stored messages are known since .*\d\d:\d\d:\d\d, deliveries since .*\d\d:\d\d:\d\d\.$/);
     expect(await page.content()).not.toContain('It is the east');
   });
 

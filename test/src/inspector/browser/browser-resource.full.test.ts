@@ -27,7 +27,7 @@ describe.runIf(isInstalled)('an embedded resource in a browser', () => {
     await page.locator('.opened .m-route').first().waitFor();
     const muc = xml('x', { xmlns: 'http://jabber.org/protocol/muc' });
     await juliet.send(xml('presence', { to: 'garden@rooms.localhost/Juliet' }, muc));
-    await page.locator('.entry', { hasText: 'asked → present' }).first().waitFor();
+    await page.locator('.entry', { hasText: 'visiting.asked → visiting.present' }).first().waitFor();
     await picture(page, 'resource');
     await juliet.stop();
     await page.locator('.entry', { hasText: 'draining → closed' }).first().waitFor();

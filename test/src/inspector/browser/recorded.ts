@@ -7,7 +7,7 @@ import type { Trace } from '../../../../src/core/traces/trace.ts';
 /** The state that each diagram marks as the current one, by machine. */
 export async function statesOn(page: Page): Promise<Record<string, string>> {
   await page.locator('.resource figure').first().waitFor();
-  await page.waitForFunction("document.querySelector('.resource-picture:empty') === null");
+  await page.locator('.resource-picture:empty').first().waitFor({ state: 'detached' });
   const pairs = await page.evaluate(`[...document.querySelectorAll('.resource [data-state].is-current')]
     .map((state) => [state.closest('figure').dataset.machine, state.dataset.state])`);
   return Object.fromEntries(pairs as [string, string][]);

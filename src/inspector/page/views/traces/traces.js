@@ -135,9 +135,11 @@ async function storyPage(timeline, id) {
   const leaving = new AbortController();
   const moved = (/** @type {number} */ at) => history.replaceState(null, '', `${addressOf(id)}/story/${at}`);
   const { element, go } = storyView(story, timeline, { id, sheets, signal: leaving.signal, moved });
-  const { title, theorem } = timeline.header ?? {};
+  const { title, theorem, kind } = timeline.header ?? {};
   const actions = story.steps.length === 2 ? 'one step' : `${story.steps.length - 1} steps`;
-  const heading = h('h1.story-head', { tabindex: '-1' }, theorem ? `A failure in ${actions}` : title);
+  // The title of a failing history only repeats its theorem, which the story names.
+  const words = theorem && kind !== 'explorer' ? `A failure in ${actions}` : title;
+  const heading = h('h1.story-head', { tabindex: '-1' }, words);
   const isStory = /** @type {const} */ (true);
   return { element: h('div', {}, heading, element), isStory, go, leave: () => leaving.abort() };
 }
