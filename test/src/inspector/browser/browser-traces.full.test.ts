@@ -216,7 +216,7 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     writeFileSync(file, bundleOf(example('openfire-route-removed').replace('A server that', '</script>A server that')));
     const page = await web.open(pathToFileURL(file).href);
     await page.getByRole('heading', { name: '</script>A server that removes the route' }).waitFor();
-    await page.keyboard.press('End');
+    await page.getByRole('link', { name: 'The whole trace', exact: true }).click();
     await page.locator('.breach', { hasText: 'T2.c echo' }).waitFor();
     await page.locator('.card.m-visit code.state').first().waitFor();
     await page.locator('.card.m-route summary').first().click();
@@ -235,7 +235,7 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     await download.saveAs(file);
     const shared = await web.open(pathToFileURL(file).href);
     await shared.getByRole('heading', { name: '</script>A server that removes the route' }).waitFor();
-    await shared.keyboard.press('End');
+    await shared.getByRole('link', { name: 'The whole trace', exact: true }).click();
     await shared.locator('.breach', { hasText: 'T2.c echo' }).waitFor();
     expect(await shared.getByRole('button', { name: 'Share as a web page' }).count()).toBe(0);
     expect(web.complaints).toEqual([]);
@@ -251,7 +251,7 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     const [chooser] = await Promise.all([page.waitForEvent('filechooser'), page.getByRole('button', { name: 'Open a file on the right' }).click()]);
     await chooser.setFiles(file);
     await page.getByText('The first difference is at step 12. 1 of 38 steps differs.').waitFor();
-    expect((await page.locator('.pairs > li > details > summary').allInnerTexts()).map((text) => text.split('\n')[0])).toEqual(['11 equal steps', 'First difference', '24 equal steps']);
+    expect((await page.locator('.pairs > li > details > summary').allInnerTexts()).map((text) => text.split('\n')[0])).toEqual(['11 equal steps', 'First difference', '26 equal steps']);
     await page.locator('.is-first .differs', { hasText: 'somebody does something else' }).waitFor();
     expect(await page.locator('.is-first .done.differs').count()).toBe(0);
     await page.getByText('11 equal steps').click();
