@@ -1,11 +1,11 @@
 /** Where the two hosts may differ. A test fails when an entry of either list no longer occurs. @module */
 import type { Element } from 'ltx';
 import { noStoreRuleOf, routingTypeOf } from '../../../machines/stanzas/content.ts';
-import { isMalformed, isSubscriptionType } from '../../../machines/stanzas/errors.ts';
+import { isSubscriptionType } from '../../../machines/stanzas/errors.ts';
 import { bareOf } from '../../../src/account-host/stanzas/address.ts';
 import { relayedAuthorsOf } from '../../../src/core/privacy/author.ts';
 import { seats } from './history.ts';
-import { anyIdOf, childOf, forwardedBy, isServersOwn, nameOf, textOf, unprefixed } from './player.ts';
+import { anyIdOf, childOf, forwardedBy, isFaulty, isServersOwn, nameOf, textOf, unprefixed } from './player.ts';
 import type { Player, Tree } from './player.ts';
 
 /** Gives what is left to compare of an element that one host has written. */
@@ -177,7 +177,7 @@ export const excusedStanzas: Record<string, (stanza: Element, player: Player, se
     const { type, to } = stanza.attrs;
     if (!player.hasBlocked(sender, to)) return false;
     if (stanza.is('presence')) return !isSubscriptionType(type);
-    return stanza.is('iq') ? isMalformed(unprefixed(stanza)) : noStoreRuleOf(unprefixed(stanza)) !== undefined;
+    return stanza.is('iq') ? isFaulty(stanza) : noStoreRuleOf(unprefixed(stanza)) !== undefined;
   },
   'only the whole server applies a block to the author whom a relayed message names (XEP-0191 §3.3)': (
     stanza,

@@ -5,7 +5,7 @@ import { SaxesParser } from 'saxes';
 import { isArchived } from '../../../machines/stanzas/content.ts';
 import type { XmlElement } from '../../../machines/stanzas/element.ts';
 import { bareOf } from '../../../src/account-host/stanzas/address.ts';
-import { readElement } from '../../../src/account-host/stanzas/xml.ts';
+import { faultOf, readElement } from '../../../src/account-host/stanzas/xml.ts';
 import { seats } from './history.ts';
 import type { Act } from './history.ts';
 import { CLOSE } from './worlds.ts';
@@ -57,12 +57,23 @@ export const forwardedBy = (tree: Tree | undefined): Tree | undefined => childOf
 /** The sender's id of a message, or else the archive's. */
 export const anyIdOf = (tree: Tree): string | undefined => tree.attrs.id ?? childOf(tree, 'stanza-id')?.attrs.id;
 
+const unlimited = { stanzaLength: Infinity, depth: Infinity };
+
 /** Broken XML stays as it is. */
 export function unprefixed(stanza: Element): XmlElement {
   try {
-    return readElement(stanza, { stanzaLength: Infinity, depth: Infinity }).element;
+    return readElement(stanza, unlimited).element;
   } catch {
     return stanza;
+  }
+}
+
+/** Whether a stanza is refused whoever it is for. Broken XML ends the stream instead. */
+export function isFaulty(stanza: Element): boolean {
+  try {
+    return faultOf(readElement(stanza, unlimited)) !== undefined;
+  } catch {
+    return false;
   }
 }
 
