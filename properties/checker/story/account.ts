@@ -54,8 +54,11 @@ export function castOfAccount(way: readonly string[]): Cast {
     return { by: clientOf(session), does: list.format(rest.split(' and ').map((act) => reworded(act, acts))) };
   }
 
-  function tell({ label, shown }: TraceStep): Told {
-    const parts = label.split('; ').map(partOf);
+  function tell({ label, shown, transitions }: TraceStep): Told {
+    // The first and the last move let timers expire that their labels don't name.
+    const unnamed = label.includes('the timer') ? [] : transitions.filter(({ event }) => TIMER.test(event.type));
+    const passed = unnamed.map(({ of, event }) => ({ does: `for ${nameOf(of)}, ${wordsOfTimer(event.type)}` }));
+    const parts: Pick<Told, 'does' | 'by'>[] = [...label.split('; ').map(partOf), ...passed];
     const sentences = parts.map(({ by, does }) =>
       by === undefined ? does : `${nameOf(by.split('/')[1] ?? '')} ${does}`,
     );
@@ -66,7 +69,9 @@ export function castOfAccount(way: readonly string[]): Cast {
       read: sent.flatMap((match) =>
         match ? [[clientOf(match[1] ?? ''), reworded(match[2] ?? '', readings)] as const] : [],
       ),
-      unseen: outputs.filter((_, index) => sent[index] === null).map(named),
+      unseen: outputs
+        .filter((_, index) => sent[index] === null)
+        .map((what) => named(what).replace(/^m\d/, 'message $&')),
     };
   }
   return { clients: new Map(resources.map((resource) => [resource, clientOf(resource)])), named, tell };

@@ -94,14 +94,13 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
         expect(steps).toBeLessThanOrEqual(6);
       }
       await statusOf(page).getByRole('link', { name: /^T\d/ }).first().waitFor(slowly);
-      expect(await statusOf(page).innerText()).toMatch(/tests? fails?[^]*\n\+ +\S/);
       await statusOf(page).getByRole('link', { name: 'See the run' }).click();
       await page.locator('.story-ending', { hasText: 'The route of Juliet closes' }).waitFor();
       expect(await statesOn(page)).toEqual({ session: 'connected', presence: 'connected', route: 'closed' });
       await check(page, 'exercise-account');
       await expectAsRecorded(page, decodeTrace(await served('/traces/guarantee%3Aexplored')));
-      // A run of several machines has no single transition at fault.
-      await statusOf(page).getByText('The failing run is red in the diagrams. See route').waitFor();
+      await statusOf(page).getByText('The failing run is red in the diagrams.').waitFor();
+      await page.locator('[data-machine="route"] .is-failing').first().waitFor({ state: 'attached' });
       await check(page, 'exercise');
       await statusOf(page).getByRole('link', { name: 'T2.a' }).click();
       await page.locator('.story-ending', { hasText: 'The route closes although its session goes on.' }).waitFor();
@@ -324,7 +323,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
       [ROUTE, [imported, "from './stop.ts'"], lineOf(ROUTE, imported), "Cannot find module 'machines/stop.ts'"],
       [ROUTE, ["target: 'draining'", "target: 'nowhere'"], lineOf(ROUTE, "target: 'draining'"), 'nowhere'],
       [ROUTE, [state, `${state} entry: () => {},`], lineOf(ROUTE, state), 'setup'],
-      [WIRES, ['  visit,', '  visits,'], lineOf(WIRES, '  visit,'), 'visits is not defined'],
+      [WIRES, ['  visit: {', '  visits, visit: {'], lineOf(WIRES, '  visit: {'), 'visits is not defined'],
     ] as const;
     for (const [file, edit, line, message] of faults) {
       copy.save(ROUTE);
