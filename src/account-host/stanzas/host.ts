@@ -210,7 +210,7 @@ class Host {
     else
       admit(router, envelope, to, (admitted) => {
         if (stanza.name === 'presence' && isRemote && isSubscriptionType(type)) return router.handle(admitted);
-        if (stanza.name === 'presence') noteSpokenFor(router, stanza, to);
+        if (stanza.name === 'presence' && !noteSpokenFor(router, stanza, to)) return safe?.();
         router.send(admitted, to);
       });
     return true;

@@ -235,20 +235,23 @@ export function receiveProbe(router: Router, sender: string, from: Address, to: 
   withRoster(router, sender, user, use, isDue);
 }
 
-/** Follows what the embedder tells others in a session's name, as at the begin and the end of a subscription. */
-export function noteSpokenFor(router: Router, presence: XmlElement, to: Address): void {
+/** Follows what the embedder tells others in a session's name, as at the begin and the end of a subscription.
+ *  @returns false for a goodbye that the session's client has already said to that contact */
+export function noteSpokenFor(router: Router, presence: XmlElement, to: Address): boolean {
   const { from = '', type } = presence.attrs;
   const session = router.sessions.of(bareOf(from)).find(({ jid }) => jid === from);
   const record = session && router.recordOf(session);
-  if (session === undefined || record === undefined) return;
+  if (session === undefined || record === undefined) return true;
   if (type === undefined && to.resource === undefined) session.subscribers.add(to.bare);
-  if (type !== 'unavailable') return;
+  if (type !== 'unavailable') return true;
   session.subscribers.delete(to.jid);
+  const isSaid = to.resource === undefined && isWithdrawn(record, to.bare);
   // A goodbye to a bare JID also reaches that user's sessions which were told by name.
-  const listeners = to.resource === undefined ? listenersOf(router, to.bare) : [];
+  const listeners = to.resource === undefined && !isSaid ? listenersOf(router, to.bare) : [];
   for (const { jid } of [to, ...listeners])
-    if (isOwedGoodbye(record, jid))
+    if (isSaid || isOwedGoodbye(record, jid))
       router.accountOf(session.user)?.tell(record, { type: 'directed.forgotten', room: jid });
+  return !isSaid;
 }
 
 /** Those who were sent a session's presence, and no goodbye since. */

@@ -67,6 +67,10 @@ const scenes: Act[][] = [
     ...[logIn(0), logIn(2), send(0, `<presence to="room@far.test/nick">${join}</presence>`)],
     ...[{ do: 'close', seat: 0 } as const, send(0, inactive), send(2, '<presence to="juliet@localhost/a"/>')],
   ],
+  [
+    ...[logIn(0), logIn(2), send(0, '<presence to="romeo@localhost" type="unavailable"/>')],
+    send(2, '<presence to="juliet@localhost" type="unsubscribe"/>'),
+  ],
 ];
 
 test('both hosts agree, no difference is known, and each allowance is needed', { timeout }, async () => {
