@@ -205,6 +205,16 @@ export const excusedStanzas: Record<string, (stanza: Element, player: Player, se
     const message = unprefixed(stanza);
     return ['chat', 'normal'].includes(routingTypeOf(message)) && noStoreRuleOf(message) === undefined;
   },
+  'only the whole server wakes a device for a request, and so earlier for a message behind it (XEP-0357 §7)': (
+    stanza,
+    player,
+  ) => {
+    const { type, to = '' } = stanza.attrs;
+    const isRequest = stanza.is('iq') && (type === 'get' || type === 'set');
+    return isRequest && player.pushed.has(to) && player.isAway(seats.indexOf(to));
+  },
+  'the resourcepart that a server chooses is random (RFC 6120 §7.6)': (stanza, player, sender = '') =>
+    stanza.getChild('bind')?.children.length === 0 && player.isUnbound(seats.indexOf(sender)),
   'a command of XEP-0186 has no `to`, and the stanza host also takes one for the domain': (stanza) =>
     stanza.attrs.to === 'localhost' && `${stanza}`.includes('urn:xmpp:invisible:1'),
 };

@@ -96,6 +96,8 @@ interface Client {
   h: number;
   id: string | undefined;
   fetched: Set<string>;
+  /** Its resumption has failed, and it has bound no resource since. */
+  isUnbound?: boolean;
 }
 
 export const readers = [...seats, 'far'];
@@ -116,6 +118,8 @@ export class Player {
   readonly fetched = new Map<number | undefined, Set<string>>();
   /** The users for whom presence may have been deferred. */
   readonly deferring = new Set<string>();
+  /** The full JIDs that have registered for push. */
+  readonly pushed = new Set<string>();
   /** The act that was played last. */
   act: Act | undefined;
   /** The pairs of which one has ever blocked the other. */
@@ -154,6 +158,10 @@ export class Player {
     return siblingsOf(seat).some((each) => this.#clients[each]?.isSilent === true);
   }
 
+  isUnbound(seat: number): boolean {
+    return this.#clients[seat]?.isUnbound === true;
+  }
+
   hasBlocked(one: string | undefined, other: string | undefined): boolean {
     return this.#blocks.has(pairOf(one, other));
   }
@@ -188,6 +196,7 @@ export class Player {
       if (tree.name === 'message' && anyIdOf(tree) !== undefined) this.#messagesRead.push(nameOf(anyIdOf(tree), from));
       const archived = forwardedBy(childOf(tree, 'result'))?.attrs;
       if (archived) fetched.add(nameOf(archived.id, archived.from));
+      if (tree.name === 'failed' && resumed !== undefined) client.isUnbound = true;
       if (tree.name === 'enabled') [client.h, client.id] = [0, id];
       if (tree.name === 'r') send(`<a ${SM} h="${client.h}"/>`);
       if (isRequest(tree)) send(`<iq type="result" id="${id}"${from ? ` to="${from}"` : ''}/>`);
@@ -217,6 +226,7 @@ export class Player {
       this.unarchived.add(nameOf(parse(act.xml).attrs['id'], seats[act.seat]));
     if (act.do === 'drop' || (act.do === 'send' && act.xml.startsWith('<inactive')))
       this.deferring.add(bareOf(seats[act.seat]!));
+    if (act.do === 'send' && act.xml.includes('<enable xmlns="urn:xmpp:push:0"')) this.pushed.add(seats[act.seat]!);
     this.act = act;
     if (act.do === 'far') this.#world.fromFar(act.xml);
     else if (act.do === 'crash') {

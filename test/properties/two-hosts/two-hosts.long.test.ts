@@ -12,6 +12,7 @@ import type { Callbacks } from './worlds.ts';
 
 const seed = 1_000 + Number(process.env['WAYSTATE_SEED'] ?? 1);
 const SESSION = 'urn:ietf:params:xml:ns:xmpp-session';
+const BIND = 'urn:ietf:params:xml:ns:xmpp-bind';
 const timeout = 600_000;
 
 const logIn = (seat: number, presence = true): Act => ({ do: 'log in', seat, acks: 'resumable', presence });
@@ -101,9 +102,15 @@ test('each excused stanza makes a difference', async () => {
     ...[{ do: 'go silent', seat: 0 } as const, set(1, '<invisible xmlns="urn:xmpp:invisible:1"/>')],
     ...[block(1, 'romeo'), { do: 'pass', ms: 200_000 } as const],
   ];
-  expect(await firstDifference(acts)).toBeUndefined();
-  for (const leftOut of Object.keys(excusedStanzas))
-    expect(await firstDifference(acts, { leftOut }), leftOut).toBeDefined();
+  const ping = send(2, '<iq id="d11" type="get" to="juliet@localhost/a"><ping xmlns="urn:xmpp:ping"/></iq>');
+  const woken: Act[] = [logIn(0), push, logIn(2), { do: 'go silent', seat: 0 }, ping, { do: 'pass', ms: 10_000 }];
+  const unbound: Act[] = [logIn(0), { do: 'crash' }, { do: 'resume', seat: 0 }, set(0, `<bind xmlns="${BIND}"/>`)];
+  const histories = [acts, [...woken, toJuliet], unbound];
+  for (const each of histories) expect(await firstDifference(each)).toBeUndefined();
+  for (const leftOut of Object.keys(excusedStanzas)) {
+    const differences = await Promise.all(histories.map((each) => firstDifference(each, { leftOut })));
+    expect(differences.some(Boolean), leftOut).toBe(true);
+  }
 });
 
 test('callbacks may fail in each way', { timeout }, async () => {
