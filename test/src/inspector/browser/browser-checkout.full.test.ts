@@ -96,7 +96,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
       await statusOf(page).getByRole('link', { name: /^T\d/ }).first().waitFor(slowly);
       await statusOf(page).getByRole('link', { name: 'See the run' }).click();
       await page.locator('.story-ending', { hasText: 'The route of Juliet closes' }).waitFor();
-      expect(await statesOn(page)).toEqual({ session: 'connected', presence: 'connected', route: 'closed' });
+      expect(await statesOn(page)).toEqual({ session: 'ended', presence: 'ended', route: 'closed' });
       await check(page, 'exercise-account');
       await expectAsRecorded(page, decodeTrace(await served('/traces/guarantee%3Aexplored')));
       await statusOf(page).getByText('The failing run is red in the diagrams.').waitFor();
