@@ -45,7 +45,8 @@ export function operatedOf(process: Process): OperatedServer {
   const feed: StartableDriver['feed'] = (input) => driver.feed(input);
   const runtime: Partial<RunningServer> = {
     addresses: [],
-    expiryTime: now,
+    // Operations stamp by the real clock, so the simulated one must not end what they have made.
+    expiryTime: () => 0,
     send: (stanza) => feed({ type: 'stanza.submitted', element: stanzaOf(stanza) }),
     connectionOf: (stream) => driver.connectionOf(stream),
     removeAccount: (account) => new Removals(core, driver).remove(account),
