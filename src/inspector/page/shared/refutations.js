@@ -1,5 +1,5 @@
 /** The runs with which the checks of a checkout have failed, for the first screen. Not here: who learns of them
- *  (checkout.js), who plays them (../views/guarantees/refutation.js). @module */
+ *  (checkout.js), who plays them (../views/guarantees/failure.js). @module */
 
 /** In the address of the first screen, this stands in the place of a case. */
 export const REFUTATION = 'refutation';
