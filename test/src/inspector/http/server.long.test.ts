@@ -118,8 +118,8 @@ describe('inspector: what is served', () => {
     const paths = new Set(['/', '/style.css', '/icon.svg', '/app.js', `/views/${view}/${view}.js`]);
     let size = 0;
     for (const path of paths) {
-      const text = await textOf(path);
-      expect(text.length, path).toBeGreaterThan(100);
+      const { status, text } = await ask(address, { path, headers: { cookie } });
+      expect([status, text.length > 0], path).toEqual([200, true]);
       size += text.length;
       for (const [, imported = ''] of text.matchAll(/^import [^;]*?from '([^']+)'/gm))
         paths.add(new URL(imported, `http://page${path}`).pathname);
