@@ -75,7 +75,7 @@ describe('a proof that fails', () => {
     expect(header).toMatchObject({ kind: 'watched', title: expect.stringContaining('T2.a') });
     // No run need reach that state, so the step refutes nothing.
     expect([header.theorem, steps.flatMap(({ broken = [] }) => broken)]).toEqual([undefined, []]);
-    expect(steps[0]?.begun).toContainEqual({ machine: 'route', of: 'a resource', state: 'open' });
+    expect(steps[0]?.begun).toContainEqual({ machine: 'route', of: 'juliet@localhost/phone', state: 'open' });
     expect(steps[1]).toMatchObject({
       label: withdrawing,
       transitions: expect.arrayContaining([expect.objectContaining({ machine: 'route', from: 'open', to: 'closed' })]),

@@ -29,12 +29,12 @@ async function runOf(theorem: ProvedTheorem, machine = 'route', ...edit: [string
 
 test('one presence with the priority of the solver refutes a guard that opts out', async () => {
   const run = await runOf(theoremOf('T1.a'), 'presence', '?? 0) < 0,', '?? 0) < 0 || event.priority === 77,');
-  expect(run).toEqual(['the client logs in', 'the client sends available presence with priority 77']);
+  expect(run).toEqual(['Juliet logs in', 'Juliet sends available presence with priority 77']);
 });
 
 test('a run goes on behind the broken invariant, until the theorem is broken', async () => {
   const run = await runOf(theoremOf('T2.c'), 'route', 'context.owed + 1', 'Math.min(3, context.owed + 1)');
-  expect(run?.slice(-4)).toEqual(['the client closes its stream', ...Array(3).fill('another room says goodbye')]);
+  expect(run?.slice(-4)).toEqual(['Juliet closes its stream', ...Array(3).fill('Another room says goodbye')]);
 });
 
 test.for(provedTheorems.filter(({ restsOn }) => !restsOn))(
