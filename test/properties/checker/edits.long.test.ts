@@ -25,7 +25,7 @@ test('a dropped tag is refuted with its state', async () => {
   copy.save('machines/presence.ts', ["['available', 'getsPresence', 'getsRequests']", "['available', 'getsPresence']"]);
   expect(await copy.run(`${explore} --programme presence`)).toEqual({
     code: 1,
-    said: expect.stringMatching(/FAILED .*The state available must have the tag getsRequests here\./),
+    said: expect.stringMatching(/FAILED [^✗]*✗ .*The state\s+available must have the tag getsRequests here\./),
   });
 });
 
