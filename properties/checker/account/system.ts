@@ -62,7 +62,7 @@ export class AccountSystem implements System {
   readonly #accounts: Fields<AccountState<number>>;
   readonly #worlds = new Fields<World>(initialWorld);
   /** The one state in which every history ends. */
-  readonly over: Uint8Array;
+  readonly #over: Uint8Array;
 
   constructor(
     scope: AccountScope,
@@ -76,7 +76,7 @@ export class AccountSystem implements System {
     this.#idle = initial(scope.settings);
     this.#accounts = new Fields(this.#idle);
     this.initial = this.encode(initialWorld, this.#idle);
-    this.over = this.encode({ ...initialWorld, stage: 'over' }, this.#idle);
+    this.#over = this.encode({ ...initialWorld, stage: 'over' }, this.#idle);
   }
 
   moves(state: Uint8Array, visit: (move: Move) => void): void {
@@ -133,7 +133,7 @@ export class AccountSystem implements System {
       return taken;
     };
     const host = new Host(this.#scope, world, step, verdict);
-    let state = this.over;
+    let state = this.#over;
     try {
       play(host);
       if (isQuiet(host.world)) host.judgeQuiet();
@@ -144,7 +144,7 @@ export class AccountSystem implements System {
         if (mayRepeat(world, host.world)) new Host(this.#scope, host.world, step, () => {}).settle();
       }
     } catch (error) {
-      state = this.over;
+      state = this.#over;
       host.shown.push(String(error));
       broken.add('T12 sound steps');
     }
