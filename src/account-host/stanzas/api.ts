@@ -192,7 +192,8 @@ export interface StanzaHost<Element extends XmlElement> {
   attach(user: string, connection: StanzaConnection): StanzaClient<Element>;
   /** Routes a stanza of your rooms or modules. Its `from` is trusted, and is the domain if missing.
    *  A malformed iq or presence goes back with `bad-request`. An iq result of this domain may be longer than
-   *  other stanzas: up to 4,194,304 characters.
+   *  other stanzas: up to 4,194,304 characters. Unavailable presence in a session's name is left out if its client has
+   *  already sent that to the same bare JID.
    *  @param onSafe called once no crash can lose the stanza, and you may acknowledge it
    *  @returns false if it is not a well-formed stanza with a `to`, or is beyond the limits; `onError` is told why
    *  @throws Error before `start` */
