@@ -114,8 +114,9 @@ export const excused: Record<string, Allowance> = {
     { host, player },
   ) => {
     const { type, id, to } = tree.attrs;
-    const isKept = type === 'error' && isLateMessage(tree);
-    return host === 'host' && isKept && player.unarchived.has(nameOf(id, to)) ? undefined : tree;
+    // An error that another client of the sender can take at once has no stamp.
+    const hasLeft = isLateMessage(tree) || player.readerOf.get(tree.line) !== to;
+    return host === 'host' && type === 'error' && hasLeft && player.unarchived.has(nameOf(id, to)) ? undefined : tree;
   },
   'the id of a session is random (XEP-0198 §5)': (tree) =>
     tree.name === 'enabled' || tree.name === 'resumed' ? withAttrs(tree, { id: undefined, previd: undefined }) : tree,

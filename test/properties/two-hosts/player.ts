@@ -116,6 +116,8 @@ export class Player {
   readonly readBeforeCrash = new Set<string>();
   /** By connection, the messages that its client has read in the archive, by {@link nameOf}. */
   readonly fetched = new Map<number | undefined, Set<string>>();
+  /** By connection, the full JID of its seat. */
+  readonly readerOf = new Map<number | undefined, string | undefined>();
   /** The users for whom presence may have been deferred. */
   readonly deferring = new Set<string>();
   /** The full JIDs that have registered for push. */
@@ -183,6 +185,7 @@ export class Player {
     const resumed = id === undefined ? undefined : this.#clients[seat]?.fetched;
     const fetched = (client.fetched = resumed ?? new Set());
     this.fetched.set(line, fetched);
+    this.readerOf.set(line, seats[seat]);
     const send = (xml: string) => queueMicrotask(() => client.isOpen && !client.isSilent && client.line.send(xml));
     client.line = await this.#world.open(seats[seat]!.replace(/\/.*/, ''), (xml) => {
       if (client.isSilent || !client.isOpen) return;

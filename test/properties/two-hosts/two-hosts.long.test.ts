@@ -32,6 +32,8 @@ const directed = '<presence from="paris@far.test/a" to="juliet@localhost/a"/>';
 /** What random histories seldom reach. */
 const scenes: Act[][] = [
   [logIn(0), logIn(2), push, { do: 'drop', seat: 0 }, toJuliet, { do: 'crash' }],
+  [logIn(0), push, { do: 'drop', seat: 0 }, { do: 'pass', ms: 700_000 }],
+  [logIn(0), logIn(1), { do: 'go silent', seat: 0 }, send(1, `<message to="juliet@localhost/a">${noStore}</message>`)],
   [logIn(1), logIn(2), { do: 'drop', seat: 1 }, toJuliet, logIn(0, false), block(0, 'romeo')],
   [logIn(0), send(0, '<message><a:b/></message>'), { do: 'resume', seat: 0 }],
   [logIn(0), logIn(2), { do: 'close', seat: 2 }, send(0, '<presence to="romeo@localhost" type="probe"/>')],
