@@ -72,6 +72,6 @@ function textOf(declaration: ts.Declaration): string {
 export const isStale = (folder: string): boolean => readFileSync(page, 'utf8') !== apiReport(folder);
 
 if (process.argv[1] === import.meta.filename) {
-  build();
+  await build();
   writeFileSync(page, apiReport(join(dist, '..')));
 }

@@ -2,18 +2,17 @@
  *  the files that are read at run time; and the code in few files for Node (bundle.ts).
  *  The folders are those of the sources, except the hub's.
  *  Types are not checked again: `npm run types` does. Not here: when npm wants it by itself (prepare.js). @module */
-import { execFileSync } from 'node:child_process';
-import { cpSync, globSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, normalize, posix, sep } from 'node:path';
-import ts from 'typescript';
-import { checkMachines } from '../machine-formats/source/derived.ts';
+import { execFile } from 'node:child_process';
+import { cpSync, globSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join, posix, sep } from 'node:path';
+import { promisify } from 'node:util';
 import packageFile from '../../package.json' with { type: 'json' };
 import { digest, dist, filesIn, folders, isBuilt, mark } from '../server/processes/built.ts';
 import { runCompiler } from './compiler.ts';
-import { updateGenerated, writeGenerated } from './generated.js';
+import { updateGenerated } from './generated.js';
 import { writeNodeEntries } from './node-entries.ts';
 
-export { dist, isBuilt };
+export { dist };
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -26,34 +25,41 @@ const isAsset = (file: string): boolean =>
 const isRoot = (file: string): boolean =>
   file.endsWith('.ts') && (!file.startsWith('properties/') || /^properties\/(guarantees\/)?index\.ts$/.test(file));
 
+/** Runs a script of this folder as a process, so that the steps of a build share the cores.
+ *  @returns its standard output */
+async function run(script: string, ...args: readonly string[]): Promise<string> {
+  const command = [join(import.meta.dirname, script), ...args];
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, command, { maxBuffer: 2 ** 24 });
+  process.stderr.write(stderr);
+  return stdout;
+}
+
+/** The machines are loaded only here, since a package that is built needs none. */
+const expressionsOfMachines = async (): Promise<string> =>
+  JSON.stringify((await import('../machine-formats/source/derived.ts')).checkMachines());
+
 /** Builds the package, unless it is built.
  *  @param out the folder, which is emptied first
  *  @throws Error with every complaint of the compiler about what it has to write */
-export function build(out = dist): void {
-  const expressions = JSON.stringify(checkMachines());
+export async function build(out = dist): Promise<void> {
   // The digest covers the generated files, but not what they take from `docs`.
   if (isBuilt(out)) updateGenerated();
-  else writeGenerated();
   if (isBuilt(out)) return;
+  const [expressions] = await Promise.all([expressionsOfMachines(), run('generated.js')]);
   const [files, made] = [filesIn(folders).filter(isPublished), digest()];
   rmSync(out, { recursive: true, force: true });
-  compile(files.filter(isRoot).map((file) => join(root, file)), out);
+  const compiled = compile(files.filter(isRoot).map((file) => join(root, file)), out);
+  const [play, script] = await Promise.all([run('play.ts'), run('machines-script.ts'), compiled]);
   for (const file of files.filter((name) => isAsset(name) && /\.[a-z]+$/.test(name)))
     cpSync(join(root, file), join(out, file));
   // A package has the expressions in place of the code that derives them.
   const derived = `const all = ${expressions};\nexport const checkMachines = () => all;\n`;
   writeFileSync(join(out, 'src/machine-formats/source/derived.js'), derived);
-  const built = readdirSync(out, { recursive: true, encoding: 'utf8' })
-    .map((name) => join(out, name).replaceAll(sep, '/'));
-  const declarations = built.filter((file) => file.endsWith('.d.ts'));
-  for (const file of declarations) change(file, nameModules);
-  const needed = publicDeclarations(out);
-  for (const file of declarations) if (!needed.has(normalize(file))) rmSync(file);
-  const play = execFileSync(process.execPath, [join(import.meta.dirname, 'play.ts')], { maxBuffer: 2 ** 24 });
   writeFileSync(join(out, 'src/inspector/play/bundle.json'), play);
-  const script = execFileSync(process.execPath, [join(import.meta.dirname, 'machines-script.ts')]);
   writeFileSync(join(out, 'src/machine-formats/bundle/waystate-machines.js'), script);
-  execFileSync(process.execPath, [join(import.meta.dirname, 'bundle.ts'), out]);
+  const joined = run('bundle.ts', out);
+  keepPublicDeclarations(out);
+  await joined;
   writeNodeEntries(out);
   // The commands run from the bundle of the entry points, since their plugins import their classes from it.
   change(join(out, 'src/cli/main.js'), (text) => text.replace('./program.js', '../../bundle/program.js'));
@@ -61,14 +67,14 @@ export function build(out = dist): void {
 }
 
 /** Writes the JavaScript and the declarations of some sources and of all that they import. */
-export function compile(files: readonly string[], out: string): void {
+export async function compile(files: readonly string[], out: string): Promise<void> {
   const common = { noEmit: false, noCheck: true, outDir: out, rootDir: root, rewriteRelativeImportExtensions: true };
   // The documentation is in the declarations alone, and `removeComments` holds for both kinds of files.
   const passes = [{ removeComments: true }, { declaration: true, emitDeclarationOnly: true, stripInternal: true }];
-  const complaints = passes.map((options) => runCompiler(files, { ...common, ...options })).join('');
+  const complaints = (await Promise.all(passes.map((each) => runCompiler(files, { ...common, ...each })))).join('');
   if (complaints !== '') throw new Error(complaints);
   moveHub(out);
-  execFileSync(process.execPath, [join(import.meta.dirname, 'client-file.ts'), out]);
+  await run('client-file.ts', out);
 }
 
 /** Programs serve the folder of `waystate/machines` to browsers, so it must have all that the entry point imports. */
@@ -85,20 +91,28 @@ function moveHub(out: string): void {
   for (const folder of ['src/hub', 'src/account-host']) rmSync(join(out, folder), { recursive: true });
 }
 
-/** The declaration files that the entry points lead to. No program needs the others. */
-export function publicDeclarations(out: string, exported = Object.values(packageFile.exports)): ReadonlySet<string> {
+/** Removes the declaration files that no entry point leads to, since no program needs them.
+ *  @param edit changes the text of those that stay */
+export function keepPublicDeclarations(
+  out: string,
+  exported = Object.values(packageFile.exports),
+  edit = (text: string): string => text,
+): void {
   const entries = exported.flatMap((entry) => (typeof entry === 'string' ? [] : entry.types));
   const reached = new Set(entries.map((file) => join(out, file.replace('./dist/', ''))));
   for (const file of reached) {
-    const { importedFiles } = ts.preProcessFile(readFileSync(file, 'utf8'));
-    const modules = importedFiles.map(({ fileName }) => fileName).filter((name) => /^\..*\.js$/.test(name));
-    for (const name of modules) reached.add(join(dirname(file), name.replace(/\.js$/, '.d.ts')));
+    const text = nameModules(readFileSync(file, 'utf8'));
+    writeFileSync(file, edit(text));
+    // The examples in docstrings import files too.
+    const code = text.replaceAll(/^ *\/\*\*.*?\*\//gms, '');
+    for (const [name] of code.matchAll(/(?<=(?:from |import\(|import )['"])\.[^'"]*(?=\.js['"])/g))
+      reached.add(join(dirname(file), `${name}.d.ts`));
   }
-  return reached;
+  for (const name of globSync('**/*.d.ts', { cwd: out })) if (!reached.has(join(out, name))) rmSync(join(out, name));
 }
 
 /** Declarations name the modules that are there: TypeScript doesn't rewrite their endings. */
-export function nameModules(text: string): string {
+function nameModules(text: string): string {
   return text.replaceAll(/(from |import\(|import )(['"])(\.{1,2}\/[^'"]+)\.ts\2/g, '$1$2$3.js$2');
 }
 
@@ -106,4 +120,4 @@ export function change(file: string, by: (text: string) => string): void {
   writeFileSync(file, by(readFileSync(file, 'utf8')));
 }
 
-if (process.argv[1] === import.meta.filename) build();
+if (process.argv[1] === import.meta.filename) await build(process.argv[2]);

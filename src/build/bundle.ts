@@ -160,10 +160,11 @@ const { index = '', ...parts } = Object.fromEntries(nodeEntries.map(({ name, por
 
 const shared = { folder: 'bundle', plugins: [onlyOwnModules] };
 const stages = { ...parts, program, serving, embedded: 'src/embedded/start.js', index };
-await bundle({ ...shared, entries: { ...parts, index, program }, output: inStages(dist, stages) });
-await bundle({ ...shared, entries: thread });
-
 const alone = { folder: 'serve', plugins: [packages, otherCommands] };
 const output = inStages(dist, { beginning: main, program, serving });
-await bundle({ ...alone, entries: { main }, output, license: { fileName: 'LICENSES.txt' } });
-await bundle({ ...alone, entries: thread });
+await Promise.all([
+  bundle({ ...shared, entries: { ...parts, index, program }, output: inStages(dist, stages) }),
+  bundle({ ...shared, entries: thread }),
+  bundle({ ...alone, entries: { main }, output, license: { fileName: 'LICENSES.txt' } }),
+  bundle({ ...alone, entries: thread }),
+]);

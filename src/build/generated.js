@@ -69,3 +69,5 @@ export function updateGenerated(root = checkout, sources = inputs) {
 export function updateForInspector(root = checkout) {
   updateGenerated(root, [...inputs, 'src/core', 'properties/checker']);
 }
+
+if (import.meta.main) writeGenerated();

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { checkMachines } from '../machine-formats/source/derived.ts';
 import whole from '../../package.json' with { type: 'json' };
-import { change, compile, nameModules, publicDeclarations } from './build.ts';
+import { change, compile, keepPublicDeclarations } from './build.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -46,17 +46,12 @@ function withTabs(text: string): string {
   return text.replaceAll(/^(?: {4})+/gm, (spaces) => '\t'.repeat(spaces.length / 4));
 }
 
-function assemble(folder: string): void {
+async function assemble(folder: string): Promise<void> {
   checkMachines();
   const sources = entries.map(([, entry]) => join(root, entry['waystate-source']));
-  compile(sources, join(folder, 'dist'));
-  const declarations = globSync('**/*.d.ts', { cwd: folder }).map((name) => join(folder, name));
-  for (const file of declarations) change(file, (text) => renamed(nameModules(text)));
-  const needed = publicDeclarations(
-    join(folder, 'dist'),
-    entries.map(([, entry]) => entry),
-  );
-  for (const file of declarations) if (!needed.has(file)) rmSync(file);
+  await compile(sources, join(folder, 'dist'));
+  const exported = entries.map(([, entry]) => entry);
+  keepPublicDeclarations(join(folder, 'dist'), exported, renamed);
   for (const name of globSync('dist/**/*.{js,ts}', { cwd: folder })) change(join(folder, name), withTabs);
   const features = globSync('examples/host-features/*.ts', { cwd: join(root, 'docs') });
   const copies = {
@@ -75,7 +70,7 @@ function assemble(folder: string): void {
 
 const folder = mkdtempSync(join(tmpdir(), 'waystate-machines-'));
 try {
-  assemble(folder);
+  await assemble(folder);
   execSync('npm pack --silent', { cwd: folder });
   const archive = `${manifest.name}-${manifest.version}.tgz`;
   cpSync(join(folder, archive), archive);

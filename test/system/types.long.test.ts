@@ -5,18 +5,18 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { compileProject } from '../../src/build/compiler.ts';
 
-test('types: tsc -p . has nothing to say', { timeout: 360_000 }, () => {
-  expect(compileProject('.')).toBe('');
+test('types: tsc -p . has nothing to say', { timeout: 360_000 }, async () => {
+  expect(await compileProject('.')).toBe('');
 });
 
-test('types: tsc -p src/inspector/page has nothing to say', { timeout: 360_000 }, () => {
-  expect(compileProject('src/inspector/page')).toBe('');
+test('types: tsc -p src/inspector/page has nothing to say', { timeout: 360_000 }, async () => {
+  expect(await compileProject('src/inspector/page')).toBe('');
 });
 
-test("types: the console's page agrees with the operations that it calls", { timeout: 360_000 }, () => {
+test("types: the console's page agrees with the operations that it calls", { timeout: 360_000 }, async () => {
   // The operations bring in the server's sources, which are checked above, and not meant for the types of the DOM.
   const ofServer = /^\S+\.ts\(\d+,\d+\): .*\n(?: .*\n)*/gm;
-  expect(compileProject('src/console/page').replaceAll(ofServer, '')).toBe('');
+  expect((await compileProject('src/console/page')).replaceAll(ofServer, '')).toBe('');
 });
 
 const root = join(import.meta.dirname, '../..');
@@ -32,7 +32,7 @@ test.for([
     paths: [...globSync('machines/**/*.ts', { cwd: root, exclude: ['machines/index.ts'] }), 'src/hub/client.ts'],
     lib: ['es2023'],
   },
-])('types: $claim', ({ paths, lib }) => {
+])('types: $claim', async ({ paths, lib }) => {
   const files = paths.map((file) => join(root, file));
   const compilerOptions = {
     strict: true,
@@ -49,5 +49,5 @@ test.for([
   const folder = mkdtempSync(join(tmpdir(), 'waystate-types-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, files }));
-  expect(compileProject(folder)).toBe('');
+  expect(await compileProject(folder)).toBe('');
 });

@@ -54,15 +54,15 @@ describe('docs: code', () => {
     expect(readFileSync(join(root, note), 'utf8')).toContain(code);
   });
 
-  test('every other block of TypeScript or JavaScript compiles', () => {
+  test('every other block of TypeScript or JavaScript compiles', async () => {
     const own = codeBlocks.filter(({ language, note }) => compiles.includes(language) && note === '');
-    expect(faultsIn(new Map(own.map((block) => [fileOf(block), block.code])))).toEqual([]);
+    expect(await faultsIn(new Map(own.map((block) => [fileOf(block), block.code])))).toEqual([]);
     expect(own.length).toBeGreaterThan(3);
   });
 
-  test('a block that misuses the package is found out', () => {
+  test('a block that misuses the package is found out', async () => {
     const code = "import { parseJid } from 'waystate/core';\nparseJid(7);\n";
-    expect(faultsIn(new Map(['a.ts', 'b.js'].map((name) => [name, code])))).toEqual([
+    expect(await faultsIn(new Map(['a.ts', 'b.js'].map((name) => [name, code])))).toEqual([
       expect.stringMatching(/a\.ts\(2,\d+\): .*'number' is not assignable/),
       expect.stringMatching(/b\.js\(2,\d+\): .*'number' is not assignable/),
     ]);

@@ -6,13 +6,13 @@ import { Project } from '../package/installed.ts';
 
 /** The compiler's complaints, each with the name of its text and the line there.
  *  @param sources by file names without a folder */
-export function faultsIn(sources: ReadonlyMap<string, string>): readonly string[] {
+export async function faultsIn(sources: ReadonlyMap<string, string>): Promise<readonly string[]> {
   const project = new Project(Object.keys(packageFile.devDependencies));
   try {
     const files = [...sources].map(([name, text]) => project.write(name, text));
     // What is shown need not be used; plain JavaScript is checked too.
     const options = { noUnusedLocals: false, checkJs: true, customConditions: [], rootDir: project.folder };
-    return runCompiler(files, options).split('\n').filter(Boolean);
+    return (await runCompiler(files, options)).split('\n').filter(Boolean);
   } finally {
     project.remove();
   }

@@ -30,9 +30,9 @@ describe('docs: examples of exports', () => {
     expect(exportsOfPackage.filter(({ isValue }) => isValue).length).toBeGreaterThan(70);
   });
 
-  test('every one compiles', () => {
+  test('every one compiles', async () => {
     const sources = examples.map(({ of, from, text }, index) => [`${of}-${index}.ts`, moduleOf(text, from)] as const);
-    expect(faultsIn(new Map(sources))).toEqual([]);
+    expect(await faultsIn(new Map(sources))).toEqual([]);
   });
 
   test.each(examples)('$of of $from gives what its example says, and leaves nothing open', async ({ from, text, isValue }) => {

@@ -1,11 +1,11 @@
 /** A project that has this package installed as npm would: built, with its dependencies beside it, and nothing else of this
  *  checkout. The dependencies are links to those that are here, so that no network is needed. @module */
-import { execFile } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build as bundle } from 'vite';
 import { inject } from 'vitest';
-import { build, dist as present, isBuilt } from '../../../src/build/build.ts';
+import { dist as present, isBuilt } from '../../../src/server/processes/built.ts';
 import packageFile from '../../../package.json' with { type: 'json' };
 
 const root = join(import.meta.dirname, '../../..');
@@ -95,7 +95,7 @@ function built(): string {
   }
   let fault = 'the build broke off';
   try {
-    build(dist);
+    execFileSync(process.execPath, [join(import.meta.dirname, '../../../src/build/build.ts'), dist]);
     fault = '';
   } finally {
     writeFileSync(ended, fault);
