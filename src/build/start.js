@@ -1,6 +1,8 @@
 /** `npm start` and `npm run waystate`. A server runs the built command if it is of the sources as they are; everything
  *  else runs the sources. This is JavaScript because Node needs longer to load what reads TypeScript than to start
  *  itself. Not here: what counts as built (src/server/processes/built.ts). @module */
+import './installed.js';
+
 const built = (file) => import(`../../dist/src/${file}`);
 const [, , command] = process.argv;
 // SIGHUP would end a server that is still loading, as in src/cli/main.ts.
