@@ -1,5 +1,6 @@
 /** Whether the endpoint is disabled, as Standard Webhooks asks after the answer 410. The store keeps that by the hash
- *  of the address, so it holds for every later sender, and not for another address. @module */
+ *  of the address, so it holds for every later sender, and not for another address. A restart is nobody's
+ *  decision to try again. Waiting events stay, since a wrong deployment can cause that answer. @module */
 import { hash } from 'node:crypto';
 import { ServerList } from '../../core/store/server-list.ts';
 import type { Store } from '../../core/store/store.ts';

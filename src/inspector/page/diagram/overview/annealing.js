@@ -1,5 +1,6 @@
 /** Moves boxes on a grid so that those with arrows between them become neighbours, by simulated annealing. The random
- *  numbers have a fixed seed, so a machine always looks the same. @module */
+ *  numbers have a fixed seed, so a machine always looks the same. A layered layout such as ELK's would fit the page's
+ *  frame only by shrinking the text. @module */
 
 /** @import { Rectangle } from './graph.js' */
 
