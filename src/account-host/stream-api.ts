@@ -13,7 +13,7 @@ export interface StreamManagementOptions {
   /** Too much is unacknowledged. End the session, with the stream error `resource-constraint`. */
   onOverflow(): unknown;
   /** So many stanzas may be unacknowledged: 2,000, or any number if you give `queueLength`. It bounds presence and iq,
-   *  which the accounts don't count. Answers that a client leaves out of its count are bounded only by characters. */
+   *  which the accounts don't count. Answers that a client leaves out of its count may reach 4,194,304 characters. */
   readonly limit?: number | undefined;
   /** So many characters may be unacknowledged, and four times as many while the client acknowledges something each
    *  minute. The whole server allows 4,194,304. With this option a client is asked after ten stanzas. */

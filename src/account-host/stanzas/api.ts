@@ -116,8 +116,9 @@ export interface StanzaHostOptions<Element extends XmlElement> extends Omit<
   /** Takes a stanza for the domain, an iq for a bare JID or without an address, or presence about a subscription that a
    *  client or another server has sent. Answer with `deliver`. `false` returns it with `service-unavailable`. */
   handle?(stanza: Element, source: StanzaSource): unknown;
-  /** Decides about each stanza from one bare JID to another, and each that `receive` is given, before it is routed or
-   *  handled. It is not asked about what else comes from the domain or goes to it, nor about the host's errors.
+  /** Decides whether a stanza may go from one account to another, before it is routed or handled. The host also calls
+   *  it for every stanza that you pass to `receive`. It doesn't for other stanzas from or to your domain itself, for
+   *  its own errors, or when a stored message goes out.
    *  @param stanza a copy, which you may change and return
    *  @returns `true` to admit the stanza as it was; a stanza with the same `from`, `to`, `type` and `id` to admit that;
    *  an `<error/>` to return it with that. `false` refuses it as if the recipient didn't exist: with
