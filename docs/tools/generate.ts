@@ -17,6 +17,7 @@ import { staleDrawings, writeDrawings } from './diagrams.ts';
 import { effectsOf } from './effects.ts';
 import { staleExamples } from './examples.ts';
 import { pictureOf } from './overviews.ts';
+import { withRuleLinks } from './rule-links.ts';
 
 const directory = join(import.meta.dirname, '..', 'reference', 'machines');
 
@@ -52,7 +53,7 @@ function indexPage(): string {
     table(['Group', 'Machine', 'What it is', 'Specification', 'States', 'Transitions'], listed.map((entry) => {
       const { states, transitions } = modelOf(entry);
       const link = `[${entry.name}](${entry.name}.md)`;
-      return [entry.group, link, entry.about, entry.spec, String(states.length), String(transitions.length)];
+      return [entry.group, link, entry.about, linked(entry.spec), String(states.length), String(transitions.length)];
     })), '',
     '## Notation', '',
     "A page shows [the inspector's overview](../inspector.md#state-diagrams). A dot marks the initial state, and a",
@@ -93,7 +94,7 @@ function pageOf(entry: CatalogueEntry): string {
   return lines(
     `# Machine: ${name}`, '',
     generated(machineFile(name)), '',
-    `${about} Specification: ${spec}.`, '',
+    `${about} Specification: ${linked(spec)}.`, '',
     `Source: [${machineFile(name)}](../../../${machineFile(name)}).`,
     `Every state against every event: [golden matrix](../../../test/machines/golden/${name}.txt).`, '',
     pictureOf(overviewOf(name), `State diagram of ${name}`), '',
@@ -101,7 +102,7 @@ function pageOf(entry: CatalogueEntry): string {
     '[Notation](README.md#notation). The same as text:', '',
     '```mermaid', mermaid(model), '```', '',
     '## States', '',
-    table(['State', 'Meaning', 'Section'], states.map(({ id, description, spec: section }) => [`\`${id}\``, description, section])), '',
+    table(['State', 'Meaning', 'Section'], states.map(({ id, description, spec: section }) => [`\`${id}\``, description, linked(section)])), '',
     '## Effects', '',
     table(['Effect', 'Meaning'], [...effectsOf(name)].map(([effect, meaning]) => [`\`${effect}\``, meaning])), '',
     '## Transitions', '',
@@ -110,10 +111,12 @@ function pageOf(entry: CatalogueEntry): string {
       : []),
     table(['State', 'Event', 'Guard', 'Target', 'Effects', 'Section'], transitions.map(({ source, event, guard, target, effects, spec: section, isForEmbedding }) => [
       `\`${source}\``, `\`${event}\`${isForEmbedding ? ` (*${EMBEDDING_ONLY}*)` : ''}`, guard === undefined ? '' : `\`${guard}\``, target === undefined ? '' : `\`${target}\``,
-      effects.map((effect) => `\`${effect}\``).join(', '), section,
+      effects.map((effect) => `\`${effect}\``).join(', '), linked(section),
     ])),
   );
 }
+
+const linked = (spec: string): string => withRuleLinks(spec, '../..');
 
 /** The pictures of a machine, from its page. */
 const overviewOf = (name: string): string => `../../pictures/machines/${name}.svg`;

@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { standardsIn } from '../../src/machine-formats/citations.ts';
 import { catalogue } from '../../machines/catalogue.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import type { Ordered } from '../../machines/engine/interpreter.ts';
@@ -23,7 +24,7 @@ const effectsText = (effects: readonly Ordered[]): string =>
 export function matrixText(entry: CatalogueEntry): string {
   const { name, about, spec, step, alphabet } = entry;
   const lines = [
-    `# ${name}: ${about} ${spec}`,
+    `# ${name}: ${about} ${standardsIn(spec)}`.trimEnd(),
     `# begins in ${keyOf(step.initial)}${effectsText(step.initialEffects)}`,
   ];
   for (const state of reachedBy(entry)) {

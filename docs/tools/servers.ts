@@ -5,6 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { withRuleLinks } from './rule-links.ts';
 import { choicesInWords, isSame, theoremsOf } from '../../properties/conformance/server/profile.ts';
 import type { ProfileName } from '../../properties/conformance/server/profile.ts';
 import { checkTheorems, verifyServer } from '../../src/cli/commands/verify.ts';
@@ -85,7 +86,7 @@ function tableOf(profile: ProfileName, servers: readonly Checked[]): readonly st
     ...(judgements[0] ?? []).map(({ theorem }, index) =>
       row([
         theorem.name,
-        theorem.spec.join(', '),
+        withRuleLinks(theorem.spec.join(', '), '..'),
         theorem.counts,
         ...judgements.map((each) => {
           const judgement = each[index];

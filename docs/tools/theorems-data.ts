@@ -1,5 +1,6 @@
 /** What is told of the theorems, on the page of the docs and on the inspector's: the words come from the theorems themselves,
  *  the counts from the summaries of the last runs. Not here: how either is written (theorems.ts). @module */
+import { withoutRuleLabels } from '../../src/machine-formats/citations.ts';
 import type { Check } from '../../properties/checker/check.ts';
 import { endsCheck } from '../../properties/checker/ends/check.ts';
 import { countsOf } from '../../properties/checker/schedules/counts.ts';
@@ -73,7 +74,7 @@ function checkGroup(
     name, about, way: ways.machines, command: 'npm run explore',
     reports: isInSpin ? ['explore', 'spin', 'mutants'] : ['explore', 'mutants'],
     theorems: Object.entries(statements).map(([statement, words]) => ({
-      name: statement, statement: words, spec: citedIn(words),
+      name: statement, statement: withoutRuleLabels(words), spec: citedIn(words),
       ...(check.machines.length > 0 && { killed: killed[name]?.[statement] ?? 0 }),
       ...(refutes(statement).length > 0 && { refutes: refutes(statement) }),
     })),

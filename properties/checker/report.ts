@@ -1,6 +1,7 @@
 /** Tells the way on which an explored system breaks a statement, and saves it as a trace. @module */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { withoutRuleLabels } from '../../src/machine-formats/citations.ts';
 import { encodeTrace } from '../../src/core/traces/trace.ts';
 import { storyText } from '../random/story/text.ts';
 import type { Check } from './check.ts';
@@ -22,7 +23,7 @@ export function reportOf(
   mkdirSync(traces, { recursive: true });
   writeFileSync(file, encodeTrace(trace));
   return [
-    `${broken}: ${check.statements[broken]}`,
+    withoutRuleLabels(`${broken}: ${check.statements[broken]}`),
     storyText(trace.header.story),
     `  see it: npm run waystate -- inspect ${file}`,
     `  again: npm run waystate -- replay ${file}`,

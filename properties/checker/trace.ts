@@ -1,6 +1,7 @@
 /** The trace of a way through a checked system, as the explorer finds it: how it is written down, and taken again, move
  *  by move, by the labels. No time passes in it. Not here: how a way is found (explore.ts), what a trace is
  *  (src/core/traces/trace.ts), the other kinds (properties/commands/replay.ts). @module */
+import { withoutRuleLabels } from '../../src/machine-formats/citations.ts';
 import type { Transition } from '../../src/core/kernel/observer.ts';
 import { TRACE_VERSION, TraceError } from '../../src/core/traces/trace.ts';
 import type { Story } from '../../src/core/traces/story.ts';
@@ -64,7 +65,7 @@ export function traceOf(
   const system = systemOf(replay);
   const cast = castOf(system, check.name, way);
   const steps = [...stepsOf(system, way)];
-  const statement = check.statements[broken] ?? broken;
+  const statement = withoutRuleLabels(check.statements[broken] ?? broken);
   const fault = dueIn(system, way, broken) ?? (cast.machines ? `That breaks the rule: ${statement}` : faultOf(broken));
   return {
     header: {

@@ -6,6 +6,7 @@
  *  `--programme TEXT` plays only those with that text in their name.
  *  @module */
 import { readFileSync, writeFileSync } from 'node:fs';
+import { withoutRuleLabels } from '../../src/machine-formats/citations.ts';
 import { TraceError, decodeTrace } from '../../src/core/traces/trace.ts';
 import { listAllowances } from '../support/allowances.ts';
 import { accountChecks } from '../checker/account/check.ts';
@@ -189,7 +190,7 @@ function checkControls(): void {
     const way = explore(new Composed(scope, variant), { until: refutes }).broken.get(refutes);
     if (way === undefined) fail(`${name} is not refuted`);
     else if (way.length !== steps) fail(`${name}: the shortest way has ${way.length} steps and not ${steps}`);
-    else console.log(`\n  ${name}: ${about}\n  refutes ${refutes} in ${steps} steps: ${statements[refutes]}\n${dialogue(way)}`);
+    else console.log(`\n  ${name}: ${about}\n  refutes ${refutes} in ${steps} steps: ${withoutRuleLabels(statements[refutes])}\n${dialogue(way)}`);
   }
 }
 

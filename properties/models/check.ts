@@ -1,5 +1,6 @@
 /** Plays a history of a model, and reduces and tells one that fails. @module */
 import { join } from 'node:path';
+import { withStandards } from '../../src/machine-formats/citations.ts';
 import { list, shrinkAsync } from '../support/shrink.ts';
 import { Livelock } from '../simulator/environment/event-loop.ts';
 import type { ReportOptions } from '../simulator/finding.ts';
@@ -54,7 +55,7 @@ export async function reportOfModel(
   const trace = finish(seed, { theorem: model, fault });
   const file = join(traces, `${name.replaceAll(/\W+/g, '-')}-${seed}.jsonl`);
   return [
-    `FAILED  ${number} ${name}, in history ${seed}\n${wrapped(`${statement} (${spec.join(', ')})`)}`,
+    `FAILED  ${number} ${name}, in history ${seed}\n${wrapped(withStandards(statement, spec))}`,
     (isFull ? lines : fitted(lines)).join('\n'),
     wrapped(fault),
     // The models of a cluster make their own cores, which are not recorded.

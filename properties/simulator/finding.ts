@@ -1,6 +1,7 @@
 /** A history that fails, as a campaign collects it and as a person reads it: reduced, as a story, and as a trace.
  *  Not here: the campaign (../commands/campaign). @module */
 import { join } from 'node:path';
+import { withStandards } from '../../src/machine-formats/citations.ts';
 import { quoted, storyText, wrapped } from '../random/story/text.ts';
 import { shrink } from './check.ts';
 import type { Counterexample } from './check.ts';
@@ -27,7 +28,7 @@ export async function reportOf(found: Counterexample, name: string, options: Rep
   const trace = await traceOf(failure.history, { failure, again });
   const { story } = trace.header;
   return [
-    `FAILED  ${number} ${title}, in history ${name}\n${wrapped(`${statement} (${spec.join(', ')})`)}`,
+    `FAILED  ${number} ${title}, in history ${name}\n${wrapped(withStandards(statement, spec))}`,
     story === undefined ? wrapped(failure.fault) : storyText(story, options.isFull),
     `${saveTrace(file, trace)}\n  again: ${again}`,
   ].join('\n\n');

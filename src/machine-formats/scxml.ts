@@ -2,6 +2,7 @@
  *  (`#_parent`), timers are delayed events of its own, and what is kept is the data. docs/reference/export.md says what
  *  a host supplies. @module */
 import type { AnyStateNode } from 'xstate';
+import { standardsIn } from './citations.ts';
 import type { CatalogueEntry } from '../../machines/catalogue.ts';
 import { ecmaScript, pathsOf } from './expression.ts';
 import type { Expression, MachineExpressions, Named } from './expression.ts';
@@ -42,7 +43,8 @@ export function scxml(entry: CatalogueEntry): string {
     ...(data.length === 0 ? [] : [element('datamodel', {}, data)]),
     ...childrenOf(machine.root).map((node) => stateOf(node, portable)),
   ]);
-  return `<?xml version="1.0" encoding="UTF-8"?>\n<!-- ${about} ${spec} -->\n${written(root)}`;
+  const comment = `${about} ${standardsIn(spec)}`.trimEnd();
+  return `<?xml version="1.0" encoding="UTF-8"?>\n<!-- ${comment} -->\n${written(root)}`;
 }
 
 const childrenOf = (node: AnyStateNode): AnyStateNode[] => Object.values(node.states);

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Block, SectionFile } from '../../../src/inspector/data/section.ts';
+import { ruleNames } from '../../../src/inspector/page/shared/names.js';
 
 const folder = join(import.meta.dirname, '..', '..', 'explanation');
 const read = (name: string): readonly string[] => readFileSync(join(folder, name), 'utf8').split('\n');
@@ -14,8 +15,8 @@ export function designSections(numbers: Iterable<string>): SectionFile {
   const cited = new Set(numbers);
   const sections = decisions.flatMap(([, number = '', text = '', tests = '']) => {
     if (!cited.has(number)) return [];
-    const blocks = [{ p: plain(text) }, ...linked(text), { p: `Checked by ${plain(tests)}.` }];
-    return [[number, { title: `Decision ${number}`, text: blocks }] as const];
+    const blocks = [{ p: named(plain(text)) }, ...linked(text), { p: `Checked by ${plain(tests)}.` }];
+    return [[number, { title: 'A decision of Waystate', text: blocks }] as const];
   });
   return { document: 'DESIGN', title: 'The decisions of Waystate', sections: Object.fromEntries(sections) };
 }
@@ -30,6 +31,9 @@ function linked(text: string): readonly Block[] {
     return rows.length === 0 ? [] : [{ table: rows.map((row) => row.split('|').slice(1, -1).map((cell) => plain(cell.trim()))) }];
   });
 }
+
+/** A rule that another one mentions is called by its name. */
+const named = (text: string): string => text.replaceAll(/\bD\d+\b/g, (number) => `the rule “${ruleNames[number]}”`);
 
 const anchorOf = (line: string): string => line.replace(/^#+ /, '').toLowerCase().replaceAll(/[^\w\s-]/g, '').replaceAll(' ', '-');
 const plain = (text: string): string => text.replaceAll(/\[([^\]]*)\]\([^)]*\)/g, '$1').replaceAll(/[`*]/g, '');

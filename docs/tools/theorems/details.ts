@@ -1,5 +1,6 @@
 /** Every statement of every check, with its bounds and counts. The page of the theorems sums them up (page.ts), and
  *  `npm run report -- --show` prints them (show.ts). Not here: wrong servers and mutants (refuted.ts). @module */
+import { standardsIn } from '../../../src/machine-formats/citations.ts';
 import { listOf } from '../../../properties/simulator/cluster/plan.ts';
 import { disturbances, programmes } from '../../../properties/simulator/cluster/programmes.ts';
 import { models } from '../../../properties/models/all.ts';
@@ -81,7 +82,7 @@ const monitors: Section = {
     name,
     text: statement,
     numbers: spec.flatMap((each) => numbersIn(each.replace('THEOREMS ', ''))),
-    facts: { sections: spec.join(', ') },
+    facts: { sections: standardsIn(spec) },
   })),
 };
 
@@ -106,7 +107,7 @@ function entryOf({ name, statement, formula, spec, exempt, killed, ...theorem }:
       formula,
       exempt,
       bounds: theorem.bounds,
-      sections: spec.filter((section) => !statement.includes(section)).join(', '),
+      sections: standardsIn(spec.filter((section) => !statement.includes(standardsIn(section)))),
       played: histories === undefined ? '' : `${counted(histories)} histories from seed ${seed}`,
       'premise seen': histories === undefined ? '' : counted(premises),
       obligations: obligations && countsOf(obligations),
@@ -177,7 +178,7 @@ function modelSection(): Section {
       numbers: [number],
       facts: {
         exempt: unless,
-        sections: spec.join(', '),
+        sections: standardsIn(spec),
         'histories of a default run': counted(histories),
         'comparisons in the campaign': comparisons[name]?.toLocaleString('en-US'),
       },

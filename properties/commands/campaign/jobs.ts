@@ -3,6 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
+import { withStandards } from '../../../src/machine-formats/citations.ts';
 import { encodeTrace } from '../../../src/core/traces/trace.ts';
 import type { History as CoreHistory } from '../../random/arbitrary/history.ts';
 import { simulateCluster } from '../../simulator/cluster/commands.ts';
@@ -214,7 +215,7 @@ async function playCore(job: CoreJob, counts: Counts): Promise<Finding[]> {
   writeFileSync(file, encodeTrace(trace));
   const text =
     `FAILED  ${name}\n  ${statement}\n`
-    + `  ${formula}   (${spec.join(', ')})\n  bounds: ${bounds}${core ? `; the core is "${core}"` : ''}\n\n`
+    + `  ${withStandards(formula, spec)}\n  bounds: ${bounds}${core ? `; the core is "${core}"` : ''}\n\n`
     + `${trace.header.story === undefined ? failure.dialogue : storyText(trace.header.story)}\n`
     + `  see it: npm run waystate -- inspect ${quoted(file)}\n  again: ${again}`;
   return [{ name: `${seed}`, cause: name, text }];

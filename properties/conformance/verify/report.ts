@@ -1,5 +1,6 @@
 /** The report of a check, for people and for CI. Not here: how it is found (campaign.ts). @module */
 import { escapeXML } from 'ltx';
+import { standardsIn, withStandards } from '../../../src/machine-formats/citations.ts';
 import { dialogueOf } from '../../random/arbitrary/history.ts';
 import { ending } from '../server/play.ts';
 import { choicesInWords } from '../server/profile.ts';
@@ -61,7 +62,7 @@ function paragraphOf(judgement: Judgement, commandOf: CommandOf, hasStories: boo
     seen,
     finding,
   } = judgement;
-  const head = `${verdictOf(judgement).padEnd(8)}  ${name} (${spec.join(', ')})`;
+  const head = `${verdictOf(judgement).padEnd(8)}  ${withStandards(name, spec)}`;
   if (finding === undefined)
     return seen > 0
       ? [`${head}; seen ${seen === 1 ? 'once' : `${seen} times`}`, `          Judged: ${counts}`]
@@ -100,7 +101,7 @@ export function junitOf({ judgements }: Outcomes, server: string, hasStories = f
         : verdict === 'not seen'
           ? `<skipped message="${escaped(`not seen: ${premise}`)}"/>`
           : '';
-    return `  <testcase classname="${escaped(spec.join(', '))}" name="${escaped(name)}">${inside}</testcase>`;
+    return `  <testcase classname="${escaped(standardsIn(spec) || 'Waystate')}" name="${escaped(name)}">${inside}</testcase>`;
   });
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',

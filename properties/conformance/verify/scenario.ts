@@ -3,6 +3,7 @@
  *  differs. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { withStandards } from '../../../src/machine-formats/citations.ts';
 import type { History } from '../../random/arbitrary/history.ts';
 import { turnsOf, withClosing } from '../../random/arbitrary/turns.ts';
 import { withoutBursts } from '../server/burst.ts';
@@ -22,7 +23,7 @@ export function scenarioOf(
   found: History,
 ): string | undefined {
   const lines = (isElsewhere(found) ? linesElsewhere : linesHere)(withClosing(withoutBursts(found)));
-  const head = [`# ${statement} (${spec.join(', ')})`, `# The server that was checked differs: ${fault}`];
+  const head = [`# ${withStandards(statement, spec)}`, `# The server that was checked differs: ${fault}`];
   return lines && [...head, ...lines, ''].join('\n');
 }
 

@@ -1,5 +1,6 @@
 /** `stepAccount` beyond the scopes of its exploration. Not here: the walks themselves (../../checker/account/walks).
  *  @module */
+import { withoutRuleLabels } from '../../../src/machine-formats/citations.ts';
 import { exactHost } from '../../checker/account/check.ts';
 import { playWalks, storyOf } from '../../checker/account/walks/walks.ts';
 import { decision } from './decision.ts';
@@ -20,7 +21,8 @@ export const accountWalks = decision({
     for (const random of run.steps(WALKS_PER_HISTORY)) {
       const [failure] = playWalks(random.next(), 1, functions).failures;
       for (const line of failure === undefined ? [] : storyOf(failure, functions)) run.say(line);
-      run.check(failure && `${failure.broken}, in walk ${failure.seed}: ${exactHost.statements[failure.broken]}`);
+      const fault = failure && `${failure.broken}, in walk ${failure.seed}: ${exactHost.statements[failure.broken]}`;
+      run.check(fault && withoutRuleLabels(fault));
     }
   },
 });

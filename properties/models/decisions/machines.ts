@@ -1,5 +1,6 @@
 /** The step function of each machine. Not here: what each machine must do
  *  (../../checker/machines, ../../checker/subscriptions). @module */
+import { withoutRuleLabels } from '../../../src/machine-formats/citations.ts';
 import { catalogue } from '../../../machines/index.ts';
 import type { CatalogueEntry } from '../../../machines/index.ts';
 import type { Check } from '../../checker/check.ts';
@@ -25,7 +26,7 @@ function judgeStep(run: ModelRun, { name }: CatalogueEntry, step: CatalogueEntry
     limit: MOST_STATES,
   }).broken;
   for (const label of way ?? []) run.say(`${name}: ${label}`);
-  run.check(statement && `${name}: ${check.statements[statement] ?? statement}`);
+  run.check(statement && `${name}: ${withoutRuleLabels(check.statements[statement] ?? statement)}`);
 }
 
 export const stepsOfMachines = decision({

@@ -12,7 +12,7 @@ export const decidedWhenArchived: Model = {
   statement:
     'Nobody hears of a message before the archive has answered. It then goes to the clients that are there by now. '
     + 'No error denies what the archive has, and a message that the archive has failed to take overtakes no other.',
-  spec: ['XEP-0313 §3.5', 'RFC 6120 §10.1', 'decision 0027'],
+  spec: ['XEP-0313 §3.5', 'RFC 6120 §10.1'], // See also decision 0027.
   histories: 20,
   async play(run) {
     const hasLimit = run.random.chance(0.35);
@@ -86,7 +86,7 @@ export const decidedAgain: Model = {
     'When a session ends, each message that no other client has had, itself or as a copy, is decided about again. '
     + 'One for the moment goes on only if it does not name that session, and another client can take it now. '
     + 'An error that returns an archived message is kept for the user.',
-  spec: ['XEP-0198 §5', 'DESIGN D20', 'decision 0025', 'decision 0033'],
+  spec: ['XEP-0198 §5', 'DESIGN D20'], // See also decisions 0025 and 0033.
   histories: 20,
   async play(run) {
     const config = run.random.pick([{}, {}, { 'offline.limit': 1 }, { 'archive.accounts': false }]);

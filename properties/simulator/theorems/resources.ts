@@ -67,7 +67,7 @@ export const noErrors: Theorem = {
   name: 'no invariant of the server is broken',
   statement: 'Whatever comes in, the server logs no error but those of its store, and writes only well-formed streams.',
   excuses: ['expired'],
-  spec: ['DESIGN §2'],
+  spec: [], // DESIGN §2
   judge: ({ errors, failures }, ledger) => ({
     rested() {
       if (errors.log.length === 0) ledger.check(false);

@@ -141,7 +141,7 @@ export const liveness: Theorem = {
     + 'within `limits.silenceMs`, `limits.answerMs` and `livenessSlackMs`. One whose stream has to end meanwhile '
     + 'has `limits.lingerMs` more.',
   excuses: [],
-  spec: ['RFC 6120 §4.6.1', 'THEOREMS A2'],
+  spec: ['RFC 6120 §4.6.1'], // It assumes THEOREMS A2.
   judge: (world, ledger) => {
     const judged = new Set<ClientStream>();
     return {

@@ -1,6 +1,7 @@
 /** A trace as a person reads it: the header, then step by step what happened, what the machines did and what
  *  came out. Not here: when each is shown (replay.ts). @module */
 import { styleText } from 'node:util';
+import { standardsIn, withoutRuleLabels } from '../../machine-formats/citations.ts';
 import type { Transition } from '../../core/kernel/observer.ts';
 import type { TraceHeader, TraceStep } from '../../core/traces/trace.ts';
 import { printable } from '../../support/printable.ts';
@@ -15,9 +16,9 @@ export function headerText({ kind, title, theorem, fault }: TraceHeader, steps: 
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['kind', kind],
     ['theorem', theorem?.name],
-    ['', theorem?.statement],
+    ['', theorem && withoutRuleLabels(theorem.statement)],
     ['', theorem?.formula],
-    ['spec', theorem?.spec?.join(', ')],
+    ['spec', standardsIn(theorem?.spec ?? []) || undefined],
     ['fault', fault],
     ['steps', String(steps)],
   ];
@@ -29,7 +30,7 @@ export function stepText({ step, at, label, note, transitions, shown, broken, qu
   const time = at === undefined ? '' : `  ${timeText(at)}`;
   return [
     styled('bold', `${String(step).padStart(4)}  ${printable(label)}`, style) + styled('dim', time, style),
-    ...(note === undefined ? [] : [`      ${printable(note)}`]),
+    ...(note === undefined ? [] : [`      ${printable(withoutRuleLabels(note))}`]),
     ...transitions.map((transition) => transitionText(transition, style)),
     ...shown.map(({ to, what }) => `      → ${printable(to)}  ${printable(what)}`),
     ...(queues ?? []).map(({ name, items }) => styled('dim', `      … ${printable(name)}: ${items.map(printable).join(' | ')}`, style)),

@@ -1,6 +1,7 @@
 /** Draws a layout as SVG. States and transitions carry the machine's own ids (`data-state`,
  *  `data-transition`, `data-event`), so that a page can light them; each has a title with what it
  *  means and the section that asks for it. @module */
+import { standardsIn } from '../citations.ts';
 import { CLOCK, SPACE } from './label.ts';
 import type { Label, Span } from './label.ts';
 import { LIST, MARGIN, NAME, PAD, SPEC } from './layout.ts';
@@ -8,7 +9,7 @@ import type { Box, Layout, PlacedEdge, PlacedStart, PlacedState } from './layout
 import type { MachineTransition } from '../model.ts';
 import { wayOf } from './way.ts';
 import { styleOf } from './style.ts';
-import { shortened, standardsIn } from './text.ts';
+import { shortened } from './text.ts';
 
 /** The drawing of a machine, a whole SVG file. */
 export function draw({ model, width, height, states, edges, starts }: Layout): string {

@@ -3,6 +3,7 @@
  *  state as it is stands in a list inside the state. @module */
 import Elk from 'elkjs/lib/elk.bundled.js';
 import type { ElkExtendedEdge, ElkNode, ElkPoint } from 'elkjs/lib/elk-api.js';
+import { standardsIn } from '../citations.ts';
 import { options, plainOptions, quickOptions, seededOptions } from './elk-options.ts';
 import { blockOf, faces } from './label.ts';
 import type { Block } from './label.ts';
@@ -10,7 +11,7 @@ import type { MachineModel, MachineState, MachineTransition } from '../model.ts'
 import { withoutLongEdges } from './long-edges.ts';
 import { mirror, orderOf } from './order.ts';
 import type { Order } from './order.ts';
-import { shortened, widthOf, wrap, standardsIn } from './text.ts';
+import { shortened, widthOf, wrap } from './text.ts';
 
 /** A rectangle on the sheet, in pixels. */
 export interface Box {

@@ -55,8 +55,3 @@ export function wrap(words: readonly string[], face: Face, most: number): readon
   }
   return lines;
 }
-
-/** Citations without those of this project's design rules, whose numbers say nothing in a drawing. The inspector shows
- *  these rules by name beside it. */
-export const standardsIn = (spec: string): string =>
-  spec.split(', ').filter((cited) => !/^(DESIGN )?D\d+$/.test(cited)).join(', ');

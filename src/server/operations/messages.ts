@@ -1,6 +1,7 @@
 /** The operation that says why a message did not arrive. It asks the inspector's recorder, which keeps the addresses,
  *  the id and the fate of a message, and never its text, and adds what waits in the store. Not here: the answers
  *  (src/inspector/views/why.ts). @module */
+import { withRuleTitles } from '../../inspector/page/shared/names.js';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { MessageRow } from '../../inspector/views/message.ts';
 import { BackendError } from '../calls/backend-error.ts';
@@ -142,7 +143,7 @@ function messageOf({ at, from, to, fate, summary, type, why, id, condition, plac
   const steps = why.map((reason): ValueOf<typeof step> => ({
     step: reason.step,
     text: reason.text,
-    ...(reason.spec !== '' && { spec: reason.spec }),
+    ...(reason.spec !== '' && { spec: withRuleTitles(reason.spec) }),
     ...(reason.time && { time: timeText(reason.time.at), timeLabel: reason.time.label }),
   }));
   const known = { ...(id !== '' && { id }), ...(condition && { condition }), ...(place && { place }) };

@@ -1,6 +1,5 @@
 /** The view that answers "Why didn't this message arrive?", with the inspector's steps and styles. @module */
 import { h, moment } from '/inspector/shared/dom.js';
-import { withRuleTitles } from '/inspector/shared/names.js';
 import { reasonList } from '/inspector/shared/reasons.js';
 import { call } from '../shared/api.js';
 import { address, heading } from '../shared/layout.js';
@@ -63,7 +62,7 @@ function messageItem({ at, from, to, fate, summary, condition, type, id, place, 
       ),
     ),
     h('p.hint', {}, type, id && ', id ', id && h('code', {}, id), place && `, at ${place}`),
-    reasonList(steps, (spec) => h('span.cites', {}, withRuleTitles(spec))),
+    reasonList(steps, (spec) => h('span.cites', {}, spec)),
   );
   return h('li.message', {}, details);
 }

@@ -1,6 +1,6 @@
 /** Elements of the page. Data becomes text and nothing else: no markup is ever made of it. @module */
 import { citationsOf } from './citation.js';
-import { ruleTitle } from './names.js';
+import { ruleTitle, titled } from './names.js';
 
 /** @typedef {Node | string | number | false | undefined | null} Child what may stand in an element: strings become text,
  *  what is not there is left out */
@@ -110,7 +110,7 @@ export const hueOf = (machine) => (/^[a-z-]+$/.test(machine) ? `m-${machine}` : 
 /** Buttons for the cited sections. Each opens its panel with the event `cite`, whose detail is the citation (app.js).
  *  @param {string | readonly string[] | undefined} spec */
 export function cites(spec) {
-  const texts = /** @type {readonly string[]} */ ([spec ?? []].flat());
+  const texts = /** @type {readonly string[]} */ ([spec ?? []].flat()).map((text) => text.replaceAll(/THEOREMS (T[\w.]+)/g, (_, number) => titled(number)));
   return h('span.cites', {}, ...texts.flatMap((text, index) => [...(index > 0 ? [' · '] : []), ...citationsOf(text)]).map((part) => (typeof part === 'string' ? part : citeButton(part))));
 }
 

@@ -48,7 +48,7 @@ export const ruleNames = {
   D21: 'a machine has one source',
   D22: 'a library may be deaf during its login',
   D23: 'every exception has a name',
-  D24: 'released defaults never change',
+  D24: 'one behaviour in every host',
   D25: "a room's event is stored once, and goes to every session",
   D26: 'a hook admits only with its documented result',
   D27: 'each domain is a whole server',
@@ -75,8 +75,10 @@ export function titled(statement) {
 export const titledInGroup = (name) => name.replace(/(?<=: ).*/, titled);
 
 /** Citations as plain text, with design rules by their names.
- *  @param {string} spec such as `RFC 6120 §4.4, DESIGN D5` */
-export const withRuleTitles = (spec) => spec.replaceAll(/(?:DESIGN )?\b(D\d+)\b/g, (_, number) => ruleTitle(number));
+ *  @param {string} spec such as `RFC 6120 §4.4, DESIGN D5`
+ *  @param {(title: string) => string} [marked] puts markup around the title of a rule */
+export const withRuleTitles = (spec, marked = (title) => title) =>
+  spec.replaceAll(/(?:DESIGN )?\b(D\d+)\b/g, (_, number) => marked(ruleTitle(number)));
 
 /** How a design rule is shown.
  *  @param {string} number such as `D7` */

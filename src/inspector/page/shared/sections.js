@@ -47,9 +47,9 @@ export function citedSection(citation, isOpen) {
   const isRule = citation.document === 'DESIGN';
   const element = isRule ? h('details.section', { open: isOpen }) : h('p.section', {});
   sectionAt(citation).then((section) => {
-    const name = [h('b', {}, titleOf(citation)), ' ', section?.title ?? ''];
-    if (isRule) element.append(h('summary', {}, ...name), bodyOf(citation, section));
-    else element.append(linkTo(citation, section, ...name));
+    const name = h('b', {}, titleOf(citation));
+    if (isRule) element.append(h('summary', {}, name), bodyOf(citation, section));
+    else element.append(linkTo(citation, section, name, ' ', section?.title ?? ''));
   });
   return element;
 }

@@ -19,7 +19,7 @@ describe.runIf(isInstalled)('a tour of the inspector', () => {
     await page.getByRole('note').filter({ hasText: 'Whether she gets a message is asked of her routes, and never of her presence' }).waitFor();
     await page.locator('.card.m-presence', { hasText: 'it can be reached all the same' }).first().waitFor();
     await page.getByRole('note').getByText('Design rule: presence only picks the session').click();
-    await page.getByRole('dialog').getByText('D2').first().waitFor();
+    await page.getByRole('dialog').getByText('Design rule: presence only picks the session').waitFor();
     expect(complaints).toEqual([]);
   });
 

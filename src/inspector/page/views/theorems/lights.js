@@ -52,7 +52,7 @@ function fill(list, place, { lights, violations }) {
           'data-theorem': light.name,
         },
         h('strong', {}, light.name),
-        h('span', {}, light.statement, ' ', cites(light.spec.join(', ').replaceAll('THEOREMS ', ''))),
+        h('span', {}, light.statement, ' ', cites(light.spec.join(', '))),
         h(
           'small',
           {},
