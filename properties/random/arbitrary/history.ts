@@ -131,7 +131,7 @@ export const kind = (weight: number, fields: Fields<Deed>): fc.WeightedArbitrary
 
 export const oneOf = <const T>(...values: readonly T[]): fc.Arbitrary<T> => fc.constantFrom(...values);
 
-/** Histories of up to so many acts. `Act` has the deeds of the first release; who asks for others knows more. */
+/** Histories of up to so many acts. */
 export const actsOf = (by: fc.Arbitrary<Actor>, deed: fc.Arbitrary<Deed>, steps: number): fc.Arbitrary<History> =>
   fc.array(fc.record({ by, deed: deed as fc.Arbitrary<Deed> }), { minLength: 1, maxLength: steps, size: 'max' });
 

@@ -84,7 +84,6 @@ function actOf(by: Actor, deed: Deed): Act {
     ...('to' in deed && { to: swapped(deed.to) }),
     ...('jid' in deed && { jid: swapped(deed.jid) }),
   };
-  // `Act` names the deeds of the first release only.
   return { by, deed: own };
 }
 

@@ -8,7 +8,7 @@ import type { NodeOptions } from './options.ts';
 export interface SharedSettings extends Pick<NodeOptions, 'domain' | 'shards' | 'files'> {
   /** Tells secrets apart without giving them away. */
   readonly fingerprint: string;
-  /** Absent from the row of a node with schema 15 or lower, which refuses to join in later schemas. */
+  /** The release that the node runs. A node's row may lack it, so a reader must not rely on it. */
   readonly release?: string;
 }
 

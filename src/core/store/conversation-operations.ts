@@ -5,7 +5,7 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { RoomRecord } from './records.ts';
 
-/** The document in which older stores have all that an account has missed. It is only read. */
+/** A document with all that an account has missed. It is never written: where one exists, it is converted to rows. */
 export const missedDocument = { space: 'urn:waystate:missed:0', key: '' } as const;
 
 /** A stored room. Of the affiliations, it has only those of one account and of its domain. */

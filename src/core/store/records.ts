@@ -89,10 +89,10 @@ export interface AffiliationRecord {
   /** The member has left a members-only room on purpose, or was kicked, and has not entered it since. Or it has
    *  never entered since another user has made it a member. */
   readonly exit?: 'left' | 'kicked' | 'never-entered';
-  /** The user who has made it a member unasked, until it enters. Rooms of 0.6.0 and earlier lack this. */
+  /** The user who has added this member without her asking, until she first enters. A stored room may lack it. */
   readonly grantedBy?: BareJid;
   /** Whether a member has got the membership by registering a nick, or from such a member. Only the others can inherit
-   *  the room. It may be left out for a member without a nick, and is missing in rooms of earlier releases. */
+   *  the room. It may be left out for a member without a nick, and a stored room may lack it for any member. */
   readonly isSelfAppointed?: boolean;
   /** With its nick, a member of another server has asked for the room's messages while it is not in the room. */
   readonly wantsOffline?: boolean;

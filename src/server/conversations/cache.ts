@@ -1,5 +1,5 @@
-/** The summaries of an account's conversations, as older stores have them in one document of the account. Her first
- *  list takes them over into rows, and empties the document. @module */
+/** The summaries of an account's conversations in one document of the account, which a store may have in place of rows.
+ *  Her first list converts them to rows, and empties the document. @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Store } from '../../core/store/store.ts';

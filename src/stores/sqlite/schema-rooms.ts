@@ -1,6 +1,6 @@
 /** The migration that indexes rooms. A row of `room` stays the whole room, and triggers derive three tables from it. So
- *  whoever writes that row keeps them right: a copy, a move to another domain, or in PostgreSQL a node of an earlier
- *  release. Like every migration, it is never edited once it is released. @module */
+ *  whoever writes that row keeps them right: a copy, a move to another domain, or in PostgreSQL a node that doesn't
+ *  know these tables. Like every migration, it is never edited once it is released. @module */
 
 const domainOf = (address: string): string => `substr(${address}, instr(${address}, '@') + 1)`;
 
