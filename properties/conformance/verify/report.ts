@@ -101,7 +101,8 @@ export function junitOf({ judgements }: Outcomes, server: string, hasStories = f
         : verdict === 'not seen'
           ? `<skipped message="${escaped(`not seen: ${premise}`)}"/>`
           : '';
-    return `  <testcase classname="${escaped(standardsIn(spec) || 'Waystate')}" name="${escaped(name)}">${inside}</testcase>`;
+    const classname = standardsIn(spec) || 'Waystate';
+    return `  <testcase classname="${escaped(classname)}" name="${escaped(name)}">${inside}</testcase>`;
   });
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
