@@ -166,7 +166,7 @@ export function load(state: AccountState, createCopy: CopyMaker): AccountRecord 
   if (version > VERSION) throw new TypeError(`This state has format ${version}, which needs a later Waystate.`);
   if (version !== VERSION || !settings || !counts || ![sessions, messages, requests, timers].every(Array.isArray))
     throw new TypeError('This is not the state of an account. Pass initialAccount(), or the `state` of a step.');
-  // A stored state may have no window, and would then be written a whole burst at once.
+  // A saved state may lack `window`. It gets the default, or a session would be sent a whole burst at once.
   const account = new AccountRecord(
     Object.hasOwn(settings, 'window') ? settings : { ...settings, window: defaultWindow(settings.queueLimit) },
   );

@@ -1,7 +1,7 @@
-/** The addresses that a resource has told of itself, where its table has `occupants`: who believes in it, who has
- *  parted since, and who is owed a goodbye. The whole server and the stanza host both use these. Spec: RFC 6121
- *  §4.6.1, §4.6.6, XEP-0045 §7.6. Not here: what they are told (directed-presence.ts), what a room owes (visit.ts).
- *  @module */
+/** The addresses to which a resource has sent directed presence, where its table has `occupants`: which of them take it
+ *  for available, which have left since, and which are owed its unavailable presence. The whole server and the stanza
+ *  host both use these. Spec: RFC 6121 §4.6.1, §4.6.6, XEP-0045 §7.6. Not here: what they are sent
+ *  (directed-presence.ts), what a room owes (visit.ts). @module */
 import { directedAt, isVisiting } from './record.ts';
 import type { ResourceRecord, Visit } from './record.ts';
 import type { Occupants } from './rules.ts';
@@ -15,7 +15,7 @@ export interface Parting {
 }
 
 export interface AddressingResource extends ResourceRecord {
-  /** Of `directed`, who has parted since, the first to part first. */
+  /** The addresses in `directed` that have left since, in the order in which they left. */
   parted?: Map<string, Parting> | undefined;
 }
 
@@ -65,7 +65,7 @@ function part(resource: AddressingResource, address: string, parting: Parting): 
   if (isOwedGoodbye(resource, address)) (resource.parted ??= new Map()).set(address, parting);
 }
 
-/** Somebody says that it is unavailable, or can't be reached. */
+/** Notes that a recipient of directed presence has sent unavailable presence, or can't be reached. */
 export function partFrom(resource: AddressingResource, { bare, full }: Peer, parting: Parting): void {
   part(resource, full ?? bare, parting);
   if (full !== undefined) part(resource, bare, { at: parting.at, isKnown: false });
@@ -93,18 +93,18 @@ export function forgetParted<Resource extends AddressingResource>(
   }
 }
 
-/** The resource has told a room of itself, or was shown in: it may have been put out before, and is back.
- *  @returns false if the room owes it nothing. What a room says late, of a nick under which the client has left it
- *  since, makes nobody believe anew */
+/** Notes that a resource has sent presence to a room, or was admitted to it, so the room no longer counts as left.
+ *  @returns false if the room owes the resource nothing. Late presence for a nick that the client has left since then
+ *  changes nothing */
 export function noteVisited(resource: AddressingResource, { bare, full }: Peer): boolean {
   if (full === undefined || resource.visits?.get(bare)?.state.hasTag('owing') !== true) return false;
   resource.parted?.delete(full);
   return true;
 }
 
-/** Follows a visit's step by a room's answer: the room may have given another nick, or refused a new one.
- *  @param before the visit before that step
- *  @returns whether the resource is shown in */
+/** Updates the addresses after a room's answer: the room may have assigned another nick, or refused a new one.
+ *  @param before the visit before that answer
+ *  @returns whether the room has admitted the resource */
 export function followAnswer<Resource extends AddressingResource>(
   host: AddressHost<Resource>,
   resource: Resource,

@@ -1,5 +1,5 @@
-/** Reads a visit from the `farewell` that a `ResourceState` of format 1, or a saved session without `visits`, has in
- *  its place. That says only what a room owes. @module */
+/** Converts a `farewell` to a visit. A `ResourceState` of format 1, and a saved session without `visits`, have a
+ *  `farewell` for each room, which records only the answers that the room owes. @module */
 import { stepVisit } from './visit.ts';
 import type { VisitState } from './visit.ts';
 

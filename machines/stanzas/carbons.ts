@@ -23,7 +23,8 @@ export function hasCarbons(
   return isCopied(message) && !(kind === 'received' && isPrivate(message));
 }
 
-/** What a host remembers of a message that has had carbons; undefined if no error can name it. */
+/** The key by which a host remembers a message that had carbons, so that an error for it gets carbons too. Undefined if
+ *  no error can refer to the message. */
 export const copyKeyOf = (kind: CarbonKind, { attrs }: XmlElement, peer: string | undefined): string | undefined =>
   peer === undefined || attrs['id'] === undefined || attrs['type'] === 'error'
     ? undefined

@@ -6,7 +6,7 @@ import type { XmlElement } from './element.ts';
 
 export const CLIENT_STATE = 'urn:xmpp:csi:0';
 
-/** Beyond so many deferred characters, no stanza is deferred. */
+/** The most characters that are deferred for one client. Further stanzas are sent at once. */
 export const DEFERRED_LENGTH = 262_144;
 
 const CHAT_STATES = 'http://jabber.org/protocol/chatstates';
@@ -24,7 +24,7 @@ export function isChatState(message: XmlElement): boolean {
 /** A stanza as a host keeps it. */
 export interface Deferrable {
   readonly xml: string;
-  /** Told `true` when a newer stanza replaces it, and `false` when it is dropped. */
+  /** Called with `true` when a newer stanza replaces this one, and with `false` when this one is dropped. */
   readonly receipt?: ((isReceived: boolean) => void) | undefined;
 }
 
@@ -85,8 +85,8 @@ export class DeferredStanzasOf<Item extends Deferrable> {
 
 const bareOf = (jid: string): string => jid.replace(/\/.*/s, '');
 
-/** The kind of state that a stanza reports, where a newer one replaces it; `each` where none does; undefined where it
- *  can't be deferred. */
+/** The kind of state that a stanza reports; a newer stanza of that kind replaces it. The result is `each` for a stanza
+ *  that is deferred but never replaced, and undefined for one that can't be deferred. */
 function stateIn(stanza: XmlElement): 'state' | 'presence' | 'gone' | 'each' | undefined {
   const { type } = stanza.attrs;
   if (stanza.name === 'message') return isChatState(stanza) ? 'state' : undefined;

@@ -19,7 +19,7 @@ const BRACKET = /[<>]/g;
 export const withoutEntities = (xml: string): string => (xml.includes('&') ? replaced(xml) : xml);
 
 function replaced(xml: string): string {
-  // The position of the next bracket is kept, or a long run of `&gt;` would be searched once for each.
+  // The position of the next bracket is cached, or each `&gt;` in a long run would search the rest of the run.
   let bracket = -1;
   return xml.replace(ENTITY, (entity: string, at: number) => {
     if (entity === '&gt;' && !xml.endsWith(']]', at)) {

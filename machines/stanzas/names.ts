@@ -1,5 +1,5 @@
-/** The names of XML 1.0 (fifth edition §2.3), and the fault of what is no XML. Spec: RFC 6120 §11.3. Not here: what
- *  their prefixes mean (namespaces.ts). @module */
+/** The names of XML 1.0 (fifth edition §2.3), and the error for malformed XML. Spec: RFC 6120 §11.3. Not here: what the
+ *  prefixes of names mean (namespaces.ts). @module */
 import type { StreamErrorCondition } from '../vocabulary.ts';
 
 /** The peer broke a rule of the stream (RFC 6120 §4.9.3); thrown only while its XML is read. */

@@ -23,7 +23,7 @@ const LETTERS = `
   1f18-1f1d 1f20-1f45 1f48-1f4d 1f50-1f57 1f59 1f5b 1f5d 1f5f-1f7d 1f80-1fb4 1fb6-1fbc 1fbe 1fc2-1fc4 1fc6-1fcc
   1fd0-1fd3 1fd6-1fdb 1fe0-1fec 1ff2-1ff4 1ff6-1ffc 2126 212a-212b 212e 2180-2182 3007 3021-3029 3041-3094 30a1-30fa
   3105-312c 4e00-9fa5 ac00-d7a3`;
-/** Its digits, combining characters and extenders, which begin no name. */
+/** The digits, combining characters and extenders of XML's fourth edition. A name can't begin with them. */
 const MARKS = `
   b7 2d0-2d1 300-345 360-361 387 483-486 591-5a1 5a3-5b9 5bb-5bd 5bf 5c1-5c2 5c4 640 64b-652 660-669 670 6d6-6e4
   6e7-6e8 6ea-6ed 6f0-6f9 901-903 93c 93e-94d 951-954 962-963 966-96f 981-983 9bc 9be-9c4 9c7-9c8 9cb-9cd 9d7 9e2-9e3
@@ -47,7 +47,7 @@ const LONGEST_NAME = 1_000;
  *  between namespace and name, such as the brace of Python's ElementTree. */
 const NOT_IN_URI = /[\0- "<>\\^`{|}\x7f]/;
 
-/** Only the prefix `xml` may stand for it, so an element in it can't be written without that prefix. */
+/** This namespace may have no prefix but `xml`, so an element in it can't be written without a prefix. */
 const XML_NAMESPACE = 'http://www.w3.org/XML/1998/namespace';
 
 /** Nearly all names are small letters, for which a loop costs a fraction of a regular expression. */
@@ -76,7 +76,8 @@ const hasEmptyId = ({ name, attrs }: XmlElement): boolean =>
 function isInvalidIn(presence: XmlElement, child: XmlElement | string): boolean {
   if (!isElement(child) || child.attrs['xmlns'] !== undefined) return false;
   if (child.name === 'show') return !SHOWS.has(textIn(child)) || child.children.some(isElement);
-  // A client's own priority decides what it gets, so an invalid one is refused, and not taken for 0.
+  // The priority in a client's broadcast presence decides which messages it gets. An invalid one is left in, so that
+  // the presence is refused and doesn't count as priority 0.
   const isOwn = presence.attrs['to'] === undefined && presence.attrs['type'] === undefined;
   return child.name === 'priority' && !isOwn && priorityOf({ ...presence, children: [child] }) === undefined;
 }

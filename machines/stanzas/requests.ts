@@ -20,7 +20,7 @@ export const isBindRequest = (iq: XmlElement): boolean =>
 /** A request is known by who has asked, and by its `id` (RFC 6120 §8.1.3). */
 export const requestKeyOf = (asker: string, id: string | undefined): string => `${asker} ${id}`;
 
-/** Beyond these two the oldest request is forgotten. */
+/** The limits on a client's open requests. Beyond either, the oldest request is forgotten. */
 const [MOST_REQUESTS, MOST_CHARACTERS] = [1_000, 262_144];
 
 /** The requests that a client was given and has not answered. Each must have an answer, so its host refuses those that

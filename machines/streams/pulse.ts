@@ -10,7 +10,7 @@ export interface Watched {
    *  @returns false when no question is outstanding yet; one that is sent later is told by {@link Pulse.asked}.
    *  Undefined if the transport has a deadline of its own */
   ask(): boolean | undefined;
-  /** Whether the peer has yet to read something, however long ago that was written. */
+  /** Whether the peer still has output to read, however long ago that was written. */
   isBehind?(): boolean;
   /** Whether the server itself does not read from the peer, and so can't hear its answer. */
   isPaused?(): boolean;
@@ -27,7 +27,7 @@ export class Pulse {
   #wasHeard = false;
   /** Written to, and not heard of since. */
   #isOwed = false;
-  /** An `<r/>` has had no `<a/>`. */
+  /** An `<r/>` was sent, and its `<a/>` has not come. */
   #owesAck = false;
   #owedSince: number | undefined;
   /** When a question was last called for, and since when one has been outstanding. */
@@ -58,7 +58,8 @@ export class Pulse {
     this.#isOwed = true;
   }
 
-  /** `<r/>` was written. Until `<a/>` comes it is an outstanding question, since no second one may be sent. */
+  /** Notes that `<r/>` was written. It serves as the liveness check until `<a/>` comes, since no second one may be
+   *  sent. */
   ackRequested(): void {
     this.#owesAck = true;
   }
@@ -72,7 +73,7 @@ export class Pulse {
     this.#askedAt ??= this.#triedAt;
   }
 
-  /** Gives what has happened since the last look this time, and does nothing else. */
+  /** Records `now` as the time of all reads and writes since the last call. Unlike {@link look}, it sends nothing. */
   note(now: number): void {
     if (this.#wasHeard || this.#watched.isPaused?.() === true) {
       this.#owedSince = this.#triedAt = this.#askedAt = undefined;
@@ -82,7 +83,8 @@ export class Pulse {
     if (this.#isOwed || this.#owesAck || this.#watched.isBehind?.() === true) this.#owedSince ??= now;
   }
 
-  /** When the peer is to be asked or given up, as far as that was noted; Infinity if nothing is owed. */
+  /** The time at which the peer is to be asked or given up, as of the last {@link note}; Infinity if it owes
+   *  nothing. */
   dueAt({ silenceMs, answerMs }: LivenessTimes): number {
     return this.#askedAt === undefined ? (this.#owedSince ?? Infinity) + silenceMs : this.#askedAt + answerMs;
   }

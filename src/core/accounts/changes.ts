@@ -31,7 +31,7 @@ export interface ChangeHost {
   hasEntry?(account: BareJid): Task<boolean | undefined>;
   /** Waits for the `tryPassword` of the policy. */
   awaitTrial?(trial: Promise<StanzaError | null>): Task<StanzaError | null>;
-  /** What names an address in all our domains.
+  /** The references to an address in all our domains, which a new account of that name would inherit.
    *  @throws StoreFailure */
   mentionsOf(account: BareJid): Task<Mentions>;
   /** Puts a new account into its shared groups. */
@@ -87,15 +87,16 @@ export function passwordWarning({ ownLogins }: PasswordPolicy): Changed {
   };
 }
 
-/** Why a password that a user has chosen, and that is stored by now, must be taken back. Nobody could warn her: her
- *  client saves a password that is confirmed. */
+/** Tries a login with the password that a user has just stored. If the authenticator ignores that password, the change
+ *  must be undone and refused: a client saves any password that the server confirms.
+ *  @returns the refusal, if there is one */
 function* trialRefusal(host: ChangeHost, account: BareJid, chosen: string | undefined): Task<StanzaError | undefined> {
   const trial = chosen === undefined ? undefined : host.policy.tryPassword?.(account, chosen);
   return (trial && (yield* host.awaitTrial?.(trial) ?? [])) ?? undefined;
 }
 
 interface ChosenPassword {
-  /** The password of the credentials, where its own user has chosen it. */
+  /** The password in plain text, if the account's own user has chosen it. */
   readonly chosen?: string;
 }
 
@@ -119,15 +120,16 @@ const alreadyExists = (account: BareJid): StanzaError =>
 /** The answer to a registration of a name that is kept for somebody else. */
 export const reserved = new StanzaError('conflict', 'The name is reserved.');
 
-/** Creates an account under a name that its user has chosen, unless she would inherit something (D32). */
+/** Creates an account under a name that its user has chosen, unless the account would inherit something
+ *  (DESIGN D32). */
 export function* registerAccount(host: ChangeHost, account: BareJid, credentials: Credentials, chosen: string): Change {
-  // A removal is recorded before its account goes, so these two reads in this order miss none.
+  // A removal is recorded before its account is deleted, so these two reads in this order miss no concurrent removal.
   if ((yield* ask({ op: 'account.read', account })).exists) return alreadyExists(account);
   if ((yield* host.mentionsOf(account)).length > 0) return reserved;
   return yield* createAccount(host, account, credentials, { chosen });
 }
 
-/** Creates an account for an operator, who may give any name away, and is told what goes with it (D32). */
+/** Creates an account for an operator, who may assign any name, and is warned of what it inherits (DESIGN D32). */
 export function* addAccount(
   host: ChangeHost,
   account: BareJid,
@@ -141,7 +143,8 @@ export function* addAccount(
   return { warning: [inheritance.warning, outcome.warning].filter(Boolean).join(' ') };
 }
 
-/** What an operator is told who gives a name away. She can do so while a sibling or a node is down. */
+/** The warning for an operator about what a new account inherits. A sibling or a node that is down only changes the
+ *  warning, so that she can still create accounts. */
 export function* inheritanceOf(host: Pick<ChangeHost, 'mentionsOf'>, account: BareJid): Task<Changed> {
   const mentions = yield* unlessFailed(host.mentionsOf(account));
   if (mentions === undefined)
@@ -151,7 +154,8 @@ export function* inheritanceOf(host: Pick<ChangeHost, 'mentionsOf'>, account: Ba
   return { warning: `${account} inherits ${shown.join('; ')}.` };
 }
 
-/** Creates an account whose name has been given away: by an invitation for it, a directory or an application. */
+/** Creates an account without asking what its name inherits: an invitation, a directory or an application has assigned
+ *  that name. */
 export function* createAccount(
   host: ChangeHost,
   account: BareJid,
@@ -163,7 +167,8 @@ export function* createAccount(
   if (!(yield* ask({ op: 'account.create', account, credentials }))) return alreadyExists(account);
   const refusal = yield* trialRefusal(host, account, chosen);
   if (refusal !== undefined) {
-    // Nobody has been told of the account, and a whole removal would end what owners have granted to its name.
+    // Only the record is deleted. Nobody knows of the account yet, and a full removal would also revoke the rights that
+    // owners have granted to its name.
     yield* ask({ op: 'account.remove', account });
     return refusal;
   }

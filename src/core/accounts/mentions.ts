@@ -1,6 +1,6 @@
-/** What in our domains still names an address, and so would pass to a new account of that name. Spec: DESIGN D32,
- *  THEOREMS T18. Not here: who may take such a name (changes.ts), what a room says (../modules/rooms/forget.ts).
- *  @module */
+/** Finds the references to an address in our domains, such as affiliations and roster items, which a new account of
+ *  that name would inherit. Spec: DESIGN D32, THEOREMS T18. Not here: who may take such a name (changes.ts), the
+ *  references in a room (../modules/rooms/forget.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { CoreConfig } from '../config/config.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -14,24 +14,25 @@ import { askSibling, siblingsOf } from './sibling-requests.ts';
 /** Phrases for an operator, such as `the affiliation member in board@rooms.example.org`. */
 export type Mentions = readonly string[];
 
-/** A search of the rooms or the accounts ends after so many, since a name may have thousands. */
+/** A search of the rooms or the accounts ends after this many references, since a name may have thousands. */
 export const mostMentions = 20;
 
-/** What names an address in all domains of the process.
+/** The references to an address in all domains of the process.
  *  @throws StoreFailure also when a sibling doesn't answer */
 export function* mentionsOf(kernel: Kernel, account: BareJid): Task<Mentions> {
   const atSiblings = siblingsOf(kernel).map((sibling) => askSibling(sibling, account, { step: 'find' }));
   return [...new Set((yield* kernel.all([mentionsInDomain(kernel, account), ...atSiblings])).flat())];
 }
 
-/** What names an address in this domain. Memory comes first, or a room could be stored and leave it in between. */
+/** The references to an address in this domain. Memory is searched before the store: in the other order, a room that is
+ *  saved and unloaded between the two searches would be missed. */
 export function* mentionsInDomain(kernel: Kernel, account: BareJid): Task<Mentions> {
   const own = mentionsInMemory(kernel, account);
   const atOthers = kernel.home && (yield* kernel.home.askOthers<'name.find'>({ type: 'name.find', account }));
   return [...(yield* storedMentions(kernel.config, account)), ...own, ...(atOthers ?? []).flat()];
 }
 
-/** What only a home knows: its groups, and rooms that are temporary or not saved yet. */
+/** The references that only a home knows: in its groups, and in rooms that are temporary or not saved yet. */
 export const mentionsInMemory = ({ groups, services }: Kernel, account: BareJid): Mentions => [
   ...mentionsInGroups(groups.wanted, account),
   ...[...services.values()].flatMap((service) => service.mentionsOf?.(account) ?? []),
@@ -42,7 +43,7 @@ export const mentionsInGroups = (groups: Groups, account: BareJid): Mentions =>
     .filter(([, members]) => members.includes(account))
     .map(([group]) => `the group ${JSON.stringify(group)}`);
 
-/** What a domain's configuration and store say of an address. */
+/** The references to an address in a domain's configuration and store. */
 export function* storedMentions(config: CoreConfig, account: BareJid): Task<Mentions> {
   const { domain, pubsub } = config;
   const isRemoved = (yield* readRemovals(account)).length > 0;
@@ -104,7 +105,8 @@ function* mentionsInNodes(owner: BareJid, person: BareJid): Task<Mentions> {
   });
 }
 
-/** An item without a subscription counts too: a contact is no stranger, and its groups open nodes and privacy lists. */
+/** The references in one user's roster and privacy lists. A roster item without a subscription counts too: a contact is
+ *  exempt from the limits on strangers, and its roster groups may give it access to nodes and through privacy lists. */
 function* mentionsInLists(holder: BareJid, account: BareJid): Task<Mentions> {
   const { records } = yield* ask({ op: 'roster.read', account: holder });
   const lists = readPrivacy(yield* ask({ op: 'privacy.read', account: holder }))?.lists.values() ?? [];

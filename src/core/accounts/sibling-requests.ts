@@ -1,5 +1,5 @@
-/** Brings the end of an account, or of an anonymous user, to the other domains of the process. Spec: DESIGN D27,
- *  THEOREMS T18. Not here: what they do (../sessions/sibling-accounts.ts). @module */
+/** Tells the other domains of the process that an account is removed, or that an anonymous user has left. Spec:
+ *  DESIGN D27, THEOREMS T18. Not here: what those domains do (../sessions/sibling-accounts.ts). @module */
 import { Element } from 'ltx';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { SiblingReply, SiblingSteps } from '../application/sibling-call.ts';
@@ -47,12 +47,13 @@ export function* fenceAtSiblings(kernel: Kernel, account: BareJid): Task<boolean
   return (yield* kernel.all(asked)).includes(true);
 }
 
-/** A sibling that misses this asks later whether the removal goes on. */
+/** Tells the siblings that a removal has ended. Nothing waits for them: one that misses this asks later by itself. */
 export function releaseAtSiblings(kernel: Kernel, account: BareJid): void {
   for (const sibling of siblingsOf(kernel)) kernel.run(askSibling(sibling, account, { step: 'release' }));
 }
 
-/** Waits until the last stanzas of a user have arrived at siblings, or one of them could still give her a right. */
+/** Waits until a user's last stanzas have arrived at the siblings. A stanza that arrived after the removal could still
+ *  give her name a right, such as the ownership of a new room. */
 export function* flushSiblings(kernel: Kernel, account: BareJid, siblings = siblingsOf(kernel)): Task {
   function* flush(sibling: string): Task {
     const names = yield* askSibling(sibling, account, { step: 'list' });
@@ -86,7 +87,8 @@ export function* leaveSibling(
   return true;
 }
 
-/** A ping follows the user's stanzas over their link. An error of the link has been theirs too. */
+/** Sends a ping over the link that carries the user's stanzas, so its answer shows that they have arrived. A link that
+ *  bounces the ping has bounced them too, so only a timeout is a failure. */
 function* awaitArrival(kernel: Kernel, to: Jid): Task {
   const answer = yield* answerTo(kernel, { to, type: 'get', payload: new Element('ping', { xmlns: NS.ping }) });
   if (answer instanceof StanzaError && answer.condition === 'remote-server-timeout') throw new StoreFailure();
@@ -103,7 +105,8 @@ export function noteSiblingService({ config }: Kernel, user: object, { domain }:
   return sibling !== undefined;
 }
 
-/** Has the siblings that she has addressed forget an anonymous user; all of them after a restart. */
+/** Has the siblings forget an anonymous user. Only those that she has addressed are asked, or all of them if a restart
+ *  has lost that list. */
 export function* leaveSiblingServices(kernel: Kernel, account: BareJid, user: object): Task {
   const siblings = [...(addressed.get(user) ?? siblingsOf(kernel))];
   yield* flushSiblings(kernel, account, siblings);

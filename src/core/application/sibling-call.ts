@@ -6,23 +6,23 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 /** Where the next batch of rooms begins: at a service of a home, by its domain, or at another home, by its shard. */
 export type RoomCursor = readonly [place: string | number, after: string];
 
-/** For each step, what it takes and what it answers. Each may be repeated, and is short, since it has a deadline. */
+/** The request and the reply of each step. A step may be repeated, and must be short, since it has a deadline. */
 export interface SiblingSteps {
-  /** What a new account of the name would inherit there. */
+  /** Lists what a new account of this name would inherit at the sibling. */
   find: { request: object; reply: readonly string[] };
-  /** The names at which the account's stanzas may give it a right. Each of them answers a ping. */
+  /** Lists the sibling's domains at which a stanza of the account may give it a right. Each of them answers a ping. */
   list: { request: object; reply: readonly string[] };
-  /** The account gains no right from now on; true if a home didn't know that yet. */
+  /** Keeps the account from gaining further rights. The reply is true if a home had no such fence yet. */
   fence: { request: object; reply: boolean };
-  /** The accounts whose rosters have it. */
+  /** Lists the sibling's accounts whose rosters have the account. */
   holders: { request: object; reply: readonly BareJid[] };
-  /** These rosters keep nothing that would hold for a successor. */
+  /** Clears the rosters of `holders` of all that a later account of this name would inherit. */
   disown: { request: { readonly holders: readonly BareJid[] }; reply: null };
   /** One batch of rooms at each home forgets the account, and with the first batch the services do. The reply has the
    *  `cursors` of the next batch, and is empty after the last. */
   leave: { request: { readonly cursors: readonly RoomCursor[] | null }; reply: readonly RoomCursor[] };
-  /** The nodes of accounts forget it, and its removal is recorded. `removedAt` is in milliseconds since the epoch. An
-   *  anonymous user has only this step, in which services and rooms forget her. */
+  /** Removes the account from other accounts' nodes, and records its removal. `removedAt` is in milliseconds since the
+   *  epoch. For an anonymous user this is the only step, and removes her from services and rooms. */
   forget: { request: { readonly isAnonymous: true } | { readonly removedAt: number }; reply: null };
   /** The removal has ended. */
   release: { request: object; reply: null };

@@ -121,8 +121,8 @@ export function* restoreHandoffState(kernel: Kernel, { config }: Notes, all: rea
   }
 }
 
-/** Gives up a note of the handoff state that comes too late, or is for other shards. Its sessions end as after a death,
- *  but their messages are not lost. */
+/** Discards a handoff note that is too old, or was written for another number of shards. Its sessions end as they do
+ *  after a crash, but their messages are not lost. */
 export function* abandonHandoffState(kernel: Kernel, { config }: Notes, note: Note): Task {
   const { owner, key } = note;
   yield* askNode({ op: 'note.remove', shard: config.shard, owner, key });

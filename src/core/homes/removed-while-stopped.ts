@@ -52,7 +52,7 @@ export function* noteRemoval(account: BareJid): Task {
   }
 }
 
-/** The same in the store of a sibling, which has none of the account's sessions.
+/** Notes an account's removal in the store of a sibling, which has none of the account's sessions.
  *  @throws StoreFailure */
 export function* noteSiblingRemoval(account: BareJid): Task {
   for (const shard of yield* askNode({ op: 'note.shards' }))

@@ -22,7 +22,7 @@ export interface SavedMachines {
   readonly presence: MovedState;
   readonly route: MovedState;
   readonly visits?: Entries<SavedVisit>;
-  /** These two are only read, from a state without `visits`. */
+  /** `farewells` and `unrequestedVisits` are never written. They are read from a saved state that has no `visits`. */
   readonly farewells?: Entries<SavedVisit & { readonly isSaid?: boolean }>;
   readonly unrequestedVisits?: Entries<string> | undefined;
   /** The state of the delivery machine. */

@@ -1,5 +1,5 @@
-/** The time by which a core deletes what is old. Not here: how the clock is checked (src/runtime/expiry-clock.ts).
- *  @module */
+/** The current time as the expiry of stored data uses it. Not here: how the clock is checked
+ *  (src/runtime/expiry-clock.ts). @module */
 import { perCore } from './per-core.ts';
 
 const checkedOf = perCore(() => ({ limit: Infinity }));

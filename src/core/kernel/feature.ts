@@ -92,9 +92,9 @@ export interface EnteringStanza {
   readonly isSubscription?: true;
   /** Set for the presence that stands for a request to read a room from outside, such as a query of its archive. */
   readonly isReading?: true;
-  /** Set for a message that `from` has not sent herself: a room, a node or the server sends its words in her name. */
+  /** Set for a message that `from` has not sent herself: a room, a node or the server sends her text in her name. */
   readonly isIndirect?: true;
-  /** Set for such a message that only stands for words of her request, such as the reason of a kick. */
+  /** Set for an indirect message that only shows the filters a text from her request, such as the reason of a kick. */
   readonly isRequest?: true;
 }
 

@@ -74,7 +74,7 @@ type NoteName = Omit<Note, 'text'>;
 /** The latest write of a note that is still owed, until the store has confirmed it. */
 interface Write {
   readonly request: StoreRequest & NoteName;
-  /** `needed`: something further depends on the note since it was asked for, so a refusal repeats it at once. */
+  /** `needed`: more has come to depend on the note since the write began, so a refused write is repeated at once. */
   state: 'asked' | 'needed' | 'refused';
 }
 
@@ -103,7 +103,7 @@ export class Notes {
   readonly #underWay = new Set<{ readonly notes: readonly NoteName[]; readonly behind: number }>();
   /** Settled notes that the store has refused to remove. */
   readonly #refused: NoteName[] = [];
-  /** By the key of their note. */
+  /** The unconfirmed writes, by the key of their note. */
   readonly #writes = new Map<string, Write>();
 
   constructor(runner: TaskRunner & Timers, config: HomeConfig, handsOver: boolean, home?: Home) {
@@ -202,7 +202,7 @@ export class Notes {
     });
   }
 
-  /** Nothing waits for the answer, so that people go on talking on a full disk. */
+  /** Writes a note. Nothing waits for the store's answer, so that users can still chat when the disk is full. */
   #write(request: Write['request'], written = ignore): void {
     const write: Write = { request, state: 'asked' };
     const isLatest = (): boolean => this.#writes.get(request.key) === write;

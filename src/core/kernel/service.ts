@@ -37,7 +37,7 @@ export interface Service {
    *  @param isAnonymous it is an anonymous user, whose own rooms end
    *  @internal */
   forgetBatch?(account: BareJid, after: string, isAnonymous?: boolean): Task<RoomBatch>;
-  /** What it has in memory that a new account of this address would inherit, as phrases for an operator.
+  /** What the service has in memory that a new account of this address would inherit, as phrases for an operator.
    *  @internal */
   mentionsOf?(account: BareJid): readonly string[];
   /** The server is about to stop. */

@@ -80,7 +80,8 @@ export class TaskRunner {
     const answered = (): void => void ((open -= 1) === 0 && done());
     for (let number = this.#lastBeforeStep + 1; number <= this.#lastRequest; number += 1) {
       const pending = this.#pending.get(number);
-      // A socket may never drain, and another home or a sibling may be waiting for this one.
+      // Some requests are not awaited: a socket may never drain, and a home or a sibling that is asked may itself be
+      // waiting for this core.
       const op = String(pending?.operation?.op);
       if (pending === undefined || pending.after !== undefined || op === 'home.ask' || op === 'sibling.ask') continue;
       if (pending.operation !== undefined && mayLag(pending.operation)) continue;

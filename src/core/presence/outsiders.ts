@@ -1,6 +1,6 @@
-/** Those of other domains whom a client believes available, although neither its roster nor its rooms say so. Their
- *  presence is remembered, so that the client can be told of its end when the user blocks them. Spec: XEP-0016 §2.10.
- *  Not here: that telling (privacy-change.ts). @module */
+/** Outsiders: addresses of other domains that have sent available presence to a client, and are neither its contacts
+ *  nor its rooms. They are remembered, so that the client can be sent their unavailable presence when the user blocks
+ *  them. Spec: XEP-0016 §2.10. Not here: the sending of that presence (privacy-change.ts). @module */
 import type { Element } from 'ltx';
 import { isSubscribed } from '../accounts/contacts.ts';
 import { isOfDomain } from '../kernel/destination.ts';
@@ -28,7 +28,7 @@ export function noteOutsider(kernel: Kernel, account: Account, to: Jid, stanza: 
   }
 }
 
-/** Whether the session hears of a sender as of a contact, or of a room that it is in. */
+/** Whether a session gets a sender's presence anyway: by a subscription, or because it is in that room. */
 function isKnown({ account: { roster }, hearsPresence, visits }: Resource, { bare }: Jid): boolean {
   const isInRoom = (visits?.get(bare)?.state.context.visits ?? 0) > 0;
   return isInRoom || (hearsPresence && roster !== undefined && isSubscribed(roster, bare));

@@ -19,11 +19,11 @@ export interface Stopped {
   readonly entering: EnteringStanza;
 }
 
-/** What follows from the verdicts. */
+/** What the caller does with a stanza that the filters pass or stop. */
 export interface Outcomes {
   pass(stanza: Element): Task | undefined;
   stop(stopped: Stopped): Task | undefined;
-  /** A stanza that a filter leaves otherwise counts as dropped by it. */
+  /** Checks the stanza that a filter has returned. If this is false, the stanza counts as dropped by that filter. */
   readonly isIntact?: (stanza: Element) => boolean;
 }
 

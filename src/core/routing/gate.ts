@@ -1,8 +1,8 @@
-/** The gate for what a room, a node or the server sends because a user has asked, with words that she has chosen. Such
- *  a message must not get further than one of her own: it meets the rule for anonymous users and the filters, among
- *  them the limit on strangers, and names her, so that the recipient's blocks apply (../privacy/author.ts).
- *  docs/reference/access.md lists the stanzas. Spec: XEP-0175 §3, XEP-0191 §3.3, THEOREMS T18. Not here: the words that
- *  are known from the request alone (requested-words.ts). @module */
+/** The gate checks the messages that a room, a node or the server sends at a user's request and with her text, such as
+ *  invitations. They must not reach anybody whom she could not write to herself. So they are subject to the rule for
+ *  anonymous users and to the filters, including the limit on strangers, and they name her, so that the recipient's
+ *  blocks apply (../privacy/author.ts). docs/reference/access.md lists the stanzas. Spec: XEP-0175 §3, XEP-0191 §3.3,
+ *  THEOREMS T18. Not here: texts that are checked in the request itself (requested-words.ts). @module */
 import { Element } from 'ltx';
 import { withSource, type Source } from '../kernel/authority.ts';
 import { isRemote, isSibling } from '../kernel/destination.ts';
@@ -26,7 +26,7 @@ export interface Withheld {
   readonly reason: FateReason;
   /** What a filter has answered. */
   readonly error?: StanzaError | undefined;
-  /** A filter has dropped it, so its author is not to be told. */
+  /** A filter has dropped the message, so its author is not to be told. */
   readonly isSilent: boolean;
 }
 
@@ -76,7 +76,7 @@ export function* passGate(
   return outcome;
 }
 
-/** The gate for messages with one child, of whose refusal nobody is told. It gives the child to send, if any. */
+/** The gate for a message with one child. It gives the child to send, if any, and tells nobody of a refusal. */
 export const gateFor = (kernel: Kernel, author: Author) =>
   function* (content: Element, to: string): Task<Element | undefined> {
     const [message, recipient] = [new Element('message'), parseJid(to)];

@@ -22,11 +22,12 @@ interface Outgoing {
   readonly to: Jid;
 }
 
-/** By sender and recipient, the messages that her archive is taking, and those that wait behind them. */
+/** By sender and recipient, the messages that are being written to the sender's archive, and those behind them. */
 const conversationsOf = perCore(() => new Map<string, QueueState<Outgoing>>());
 const keyOf = ({ from, to }: Outgoing): string => `${from.bare} ${to.bare}`;
 
-/** A message that is not archived would overtake one that is: no inbox here keeps their order (RFC 6120 §10.1). */
+/** Keeps the order of outgoing messages (RFC 6120 §10.1). They pass no inbox here, so a message that is not archived
+ *  would otherwise overtake one that waits for the archive. */
 const outgoing = new OrderedQueue<Kernel, QueueState<Outgoing>, Outgoing>({
   mayBegin: (kernel, { tasks }, { message }) => tasks === 0 || isForArchive(kernel, message),
   begin(kernel, state, item) {

@@ -1,14 +1,16 @@
-/** Keeps an administrator's rights from the logins by a JWT: any user of the application might choose her name. The
- *  verifier refuses such a login, but `admins` may change later, or at the account's home first. @module */
+/** Denies an administrator's rights to logins by JWT, since any user of the application might choose her name. The
+ *  verifier refuses such a login, but `admins` may change after it, or change at the account's home before the verifier
+ *  knows. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { CoreConfig } from '../config/config.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 
-/** @param expiry of the login. With the key `jwt`, only a JWT and the login tokens that stand for one have it. */
+/** Whether a login by JWT is that of an administrator.
+ *  @param expiry when the login expires. With the key `jwt`, only a JWT and the login tokens issued for one set it. */
 export const isAdminByJwt = (config: CoreConfig, account: BareJid, expiry: number | undefined): boolean =>
   config.hasJwtLogins === true && expiry !== undefined && config.admins?.includes(account) === true;
 
-/** Ends the streams that a new configuration would make an administrator's (RFC 6120 §4.9.3.16). */
+/** Ends the streams that have logged in by JWT as a user who is now an administrator (RFC 6120 §4.9.3.16). */
 export function endAdminsByJwt(kernel: Kernel): void {
   const text = 'An administrator logs in with a password, not with a token.';
   for (const stream of [...kernel.streams.values()])

@@ -7,7 +7,7 @@ import { hasLostParts } from '../xml/portable.ts';
 
 /** What is wrong with an iq, if anything is (RFC 6120 §8.2.3). */
 export function faultOf(iq: Element): StanzaError | undefined {
-  // A request would be confirmed although a part of it was never carried out.
+  // A request that has lost a part is refused, since a result would also confirm the part that was never carried out.
   if (hasLostParts(iq) && !isAnswer(iq))
     return new StanzaError('policy-violation', 'Common XML parsers refuse one of its names or namespaces.');
   const text = iqFaultOf(iq);

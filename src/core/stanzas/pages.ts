@@ -29,9 +29,9 @@ export function pageable(pager: Pager): Element {
 export interface AskedPage {
   /** The request has a `<set/>`, so its answer has one. */
   readonly isPaged: boolean;
-  /** It asks for the end of the list, or of what is before an entry. */
+  /** The request asks for the last entries of the list, or for the last ones before a given entry. */
   readonly isLast: boolean;
-  /** It has an `<after/>`, if only an empty one. */
+  /** The request has an `<after/>`, even an empty one. */
   readonly hasAfter: boolean;
   readonly max: number | undefined;
   readonly bounds: { readonly after?: string; readonly before?: string };
@@ -62,7 +62,7 @@ export interface Page extends Pick<AskedPage, 'isPaged' | 'isLast'> {
   readonly count: number;
 }
 
-/** The payload for a page. A shorter one keeps the end that was asked for.
+/** The payload for a page. If the page must be shortened, it keeps its last entries with `isLast`, else its first.
  *  @param wrap makes the payload around entries; the `<set/>` becomes its last child */
 export function payloadOf(page: Page, wrap: (entries: Element[]) => Element): Element {
   const { entries: all, isPaged, isLast, index, count } = page;
@@ -80,7 +80,7 @@ export function payloadOf(page: Page, wrap: (entries: Element[]) => Element): El
     set.c('count').t(String(count));
     return payload;
   };
-  // Who has asked for a single entry is better served by an error than by a part of it.
+  // A single entry that was asked for without `<set/>` is not pageable: an error serves better than a part of it.
   return isPaged || all.length > 1 ? pageable({ length: all.length, pageOf }) : pageOf(all.length);
 }
 

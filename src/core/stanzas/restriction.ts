@@ -1,12 +1,12 @@
-/** What a user's own domain tells a room or a node about her: to whom it must send nothing in her name. That room may
- *  have another home, or belong to a sibling (DESIGN D27), so this travels within her request. It only takes rights
+/** A mark by which a user's domain tells a room or a node to whom it must send nothing in her name. The room may have
+ *  another home, or belong to a sibling (DESIGN D27), so the mark is an element in her request. It only takes rights
  *  away, so a forged one harms nobody else. Not here: what follows from it (../routing/gate.ts). @module */
 import type { Element } from 'ltx';
 import { NS } from '../xml/namespaces.ts';
 import { childElements, childIn } from './stanza.ts';
 
 export interface Restriction {
-  /** She is anonymous, and may not write to other servers. */
+  /** The user is anonymous, and may not write to other servers. */
   readonly isAnonymous: boolean;
   /** The bare JIDs to which the filters of her domain don't let her write. */
   readonly withheldFrom: ReadonlySet<string>;
@@ -18,8 +18,8 @@ export function payloadOf(stanza: Element): Element | undefined {
   return stanza.name === 'message' ? childIn(stanza, 'x', NS.mucUser) : undefined;
 }
 
-/** Adds to the payload of a request.
- *  @param jid one address that she may not write to; without it, all other servers */
+/** Adds a restriction to the payload of a request.
+ *  @param jid one address that the user may not write to; without it, all other servers */
 export function restrict(payload: Element, jid?: string): void {
   payload.c('restricted', { xmlns: NS.restriction, ...(jid !== undefined && { jid }) });
 }

@@ -31,8 +31,8 @@ export function markWrapper<Made extends Store>(wrapper: Made, inner: Store): Ma
   return Object.freeze(wrapper);
 }
 
-/** The store that a server is to use for a program's. One that the program has written gets requests that change
- *  nothing.
+/** Checks a program's store, and gives the store that the server is to use. A store that the program has written itself
+ *  is probed with requests that change no data.
  *  @throws (rejects) TypeError that says what the store lacks; its `cause` is the store's first error */
 export async function requireContract(given: Store): Promise<Store> {
   if (made.get(given) === true) return given;

@@ -1,5 +1,5 @@
-/** Lets a copy of one of the package's stores watch its requests, as for a log, and do nothing else. Whoever changes
- *  data has to cover whole groups of operations, and says so with `wrapStore`. @module */
+/** Restricts a copy of a built-in store, such as `{ ...store, perform }`, to watching the requests, as for a log. A
+ *  program that changes data must cover whole groups of operations, and declares that by using `wrapStore`. @module */
 import type { Store, StoreRequest } from './store.ts';
 
 /** Which of the package's stores a request has reached, and what that has replied. */
@@ -11,20 +11,20 @@ interface Passage {
 /** The requests that copies have been given. */
 const watched = new WeakMap<object, Passage>();
 
-/** Has a store note its replies to the requests of copies. */
+/** Makes a built-in store record its reply to each request that came through a copy, for {@link watchingOnly}. */
 export function noteReplies(store: Store): void {
   const perform = store.perform.bind(store);
   store.perform = (request) => {
     const passage = watched.get(request);
     if (passage === undefined) return perform(request);
-    // A store further inside must not be taken for the one that was copied.
+    // The request is unmarked, so that a store which this one wraps is not recorded as the one that was copied.
     watched.delete(request);
     passage.store = store;
     return (passage.reply = perform(request));
   };
 }
 
-/** A store whose requests fail unless the copy passes each very request to one store, and gives back its very reply. */
+/** Wraps a copy of a store. A request fails unless the copy passes it on unchanged, and returns the reply unchanged. */
 export function watchingOnly(copy: Store): Store {
   let inner: Store | undefined;
   async function perform(given: StoreRequest): Promise<unknown> {

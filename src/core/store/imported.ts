@@ -15,7 +15,7 @@ export interface ImportNotes {
 /** Whether the default of `archive.days` would delete a message. Both times are milliseconds since the epoch. */
 export const isOldHistory = (at: number, now: number): boolean => at < now - retentionOf({});
 
-/** The id of one note. That of any other is a domain of rooms, which `account move` renames with them. */
+/** The id of the note for `hasOldHistory`. Every other id is a domain of rooms, which `account move` renames too. */
 const HISTORY = 'old history';
 
 const listOf = (store: Store, domain: string): ServerList => new ServerList(store, domain, importNode, unbounded);

@@ -47,7 +47,7 @@ export interface StoreOperations
   'account.remove': {
     request: {
       readonly account: BareJid;
-      /** It is an account of a sibling: only the nodes of others forget it, and the answer is false. */
+      /** The account belongs to a sibling: it is only removed from other owners' nodes, and the reply is false. */
       readonly onlyFromNodes?: true;
     };
     reply: boolean;
@@ -145,8 +145,8 @@ export type StoreReply<O extends StoreOperation = StoreOperation> = StoreOperati
  *  (await store.perform({ op: 'account.read', account })).exists; // false
  *  await store.close(); */
 export interface Store {
-  /** A store of your own states with this that it answers every operation. The package's stores don't have it, so that
-   *  no copy of one inherits it. */
+  /** Set this in a store of your own to declare that it answers every operation. The package's stores lack it, so that
+   *  a copy of one doesn't inherit it. */
   readonly contract?: 1;
   /** Carries out one request. Rejects when the store fails; then nothing of the request was kept. */
   perform<O extends StoreOperation>(request: { readonly op: O } & StoreOperations[O]['request']): Promise<StoreReply<O>>;

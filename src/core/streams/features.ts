@@ -28,7 +28,8 @@ export function featuresXml(kernel: Kernel, stream: Stream): string {
     }
     for (const feature of kernel.features) offers += feature.streamFeatures?.unauthenticated ?? '';
   }
-  // No features follow a resumption in SASL2 (XEP-0198 §9.2), so these have the limit that holds after the login.
+  // No features follow a resumption in SASL2 (XEP-0198 §9.2), so with SASL2 the limits for a client that has logged in
+  // are announced at once.
   const limits = limitsXml(kernel.config, sasl2 === '' ? 'stranger' : 'client');
   return `<stream:features>${offers}${limits}</stream:features>`;
 }

@@ -38,7 +38,7 @@ function fill(element: Element, { attrs, children }: XmlElement): Element {
   return element;
 }
 
-/** The same for a text; empty if nothing is left. */
+/** XML text without what a common parser refuses; empty if nothing is left. */
 function portableXml(xml: string): string {
   const element = xml.startsWith('<') && mayBeUnportable(xml) ? parsed(xml) : undefined;
   if (element === undefined || isPortable(element)) return xml;
@@ -46,7 +46,7 @@ function portableXml(xml: string): string {
   return copy === undefined ? '' : serialize(fill(element, copy));
 }
 
-/** A damaged text is left to the code that has asked for it. */
+/** Parses XML; undefined if it is malformed. Such text is passed on unchanged, for the code that reads it to handle. */
 function parsed(xml: string): Element | undefined {
   try {
     return parse(xml);

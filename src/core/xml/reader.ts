@@ -47,11 +47,12 @@ export interface ReaderLimits {
 /** The attribute that marks a stanza of which a part is left out. */
 export const TRUNCATED = 'waystate-truncated';
 
-/** ejabberd writes a quotation mark in six bytes. */
+/** How many times `maxStanzaBytes` a stanza may take with `truncates`. ejabberd escapes a quotation mark in six
+ *  bytes. */
 const MOST_GROWTH = 8;
-/** The attributes of a stanza's own tag among which its addresses are looked for. */
+/** How many attributes of a stanza's start tag are searched for its addresses. */
 const MOST_SEARCHED = 256;
-/** A fault costs far more than its bytes, so after so many the other children of a stanza are left out unread. */
+/** The most faulty children of one stanza. A fault is slow to handle, so after these the rest is left out unread. */
 const MOST_FAULTS = 4;
 
 const space = '[ \\t\\r\\n]';
@@ -93,7 +94,7 @@ export class StreamReader extends TokenReader {
   /** How many elements are open within a part that is left out. */
   #skipped = 0;
   #faults = 0;
-  /** With `truncates`, the bytes that are kept of the open stanza; and those before its open child. */
+  /** With `truncates`: the bytes of the open stanza that are kept, and how many of them precede its open child. */
   #size = 0;
   #sizeBeforeChild = 0;
 
@@ -211,7 +212,7 @@ export class StreamReader extends TokenReader {
     this.#size = this.#sizeBeforeChild;
   }
 
-  /** Opens a stanza whose own tag is at fault, with what an error for it needs. */
+  /** Opens a stanza whose own start tag is faulty, with only the attributes that an error reply needs. */
   #openHead({ name, attrs: { from, to, id, type }, empty }: StartTag, root: OpenElement, fault: StreamFault): void {
     const head = { from, to, id, type, [TRUNCATED]: 'true' };
     const attrs = Object.entries(head).filter(([, value]) => value !== undefined);

@@ -52,7 +52,7 @@ export function takeCall(kernel: Kernel, id: number, call: Call): void {
 /** In a cluster, orders come to the core that has no accounts. */
 function* atHome(kernel: Kernel, call: Call): Task<CallResult> {
   const { home } = kernel;
-  // An announcement goes to every home by itself, so one that dies makes no other repeat it.
+  // An announcement is run here and sent to each home separately, so one that dies makes no other repeat it.
   if (home === undefined || call.type === 'announcement.send') return yield* runCall(kernel, call);
   // A message for an address that no one shard serves has its fate at its sender's.
   const sender = call.type === 'message.send' ? parseJid(parse(call.xml).attrs.from ?? '') : undefined;

@@ -19,7 +19,7 @@ export interface OwnCopies {
 /** What is taken back, as one home sees it. Its search makes a tombstone of each stanza with the text. A place that
  *  needs a missing member has nothing of it. */
 export interface Erasure extends Search {
-  /** By which notifications know its versions. */
+  /** The ids of the message and its corrections, by which waiting push notifications are found. */
   readonly names?: readonly MessageName[];
   /** Takes the message out of what its recipients have missed. */
   readonly uncount?: () => void;

@@ -16,8 +16,8 @@ export const vcard: Feature = {
   iq: [{ name: 'vCard', xmlns: NS.vcardTemp, types: ['get', 'set'], to: ['own', 'contact'], answer: shared }],
 };
 
-/** As the extensions have it that keep a part of it in their own way. They share a copy of the request's vCard, and
- *  take out of it what must not be stored where everybody reads it. */
+/** Answers a vCard request through the extensions that store a part of the vCard elsewhere, such as the avatar. They
+ *  share one copy of the payload, and remove from it what must not be in the stored vCard, which everybody may read. */
 function shared(host: Host, given: IqRequest): Task<IqAnswer> {
   const request = { ...given, payload: new Element(given.payload.name, given.payload.attrs) };
   request.payload.children = given.payload.children;

@@ -22,10 +22,11 @@ import type { OutboundStanza, Sender } from './outbound-stanza.ts';
 const askAfterMs = 100;
 /** The longest that an `<a/>` waits for the store. */
 const answerTimeoutMs = 5_000;
-/** The characters that are written between two requests. A request or an answer thus waits behind twice as many at
- *  most, which takes 9 seconds at Prosody's default rate, so that neither end takes the other for dead (DESIGN D30). */
+/** The most characters that are written between two `<r/>`. A request or an answer thus waits behind at most twice as
+ *  many, which takes 9 seconds at Prosody's default rate, so neither end takes the other for dead (DESIGN D30). */
 const WINDOW = 131_072;
-/** A stanza that so many resumed streams in a row have not got through is taken for what breaks them. */
+/** A stanza that is still unacknowledged after this many resumptions in a row is given up as the cause of the
+ *  losses. */
 const MOST_RESENDS = 5;
 
 /** How many characters may be unacknowledged on a stream, and how many may wait for a server that reads slowly. */
@@ -56,11 +57,11 @@ export class Acknowledgements {
   /** The unacknowledged stanzas in their order, and their total length. */
   #unacknowledged: UnacknowledgedStanza[] = [];
   #length = 0;
-  /** How often the oldest of them has been sent again. */
+  /** How often the oldest unacknowledged stanza has been sent again. */
   #resends = 0;
-  /** The characters that were written since the last request. */
+  /** The characters that were written since the last `<r/>`. */
   #unasked = 0;
-  /** The senders that wait for its answer. */
+  /** The senders that wait for the answer to the last `<r/>`. */
   readonly #blocked = new Set<Sender>();
   readonly #arrivals = new Arrivals(() => this.#advance({ type: 'stanza.handled' }));
   /** The peer has sent `<r/>`, and the answer waits for the store. */
@@ -93,7 +94,7 @@ export class Acknowledgements {
     for (const each of this.#unacknowledged) if (each.sender === sender) yield each.outbound;
   }
 
-  /** The first of these. */
+  /** The oldest unacknowledged stanza of a sender. */
   oldestOf(sender: Sender): OutboundStanza | undefined {
     return this.#unacknowledged.find((each) => each.sender === sender)?.outbound;
   }
@@ -173,7 +174,8 @@ export class Acknowledgements {
       return this.#stream.fail(streamErrorXml('undefined-condition', 'An acknowledgement has a count'));
     const count = (h - this.#state.context.acked + MODULUS) % MODULUS;
     const acknowledged = this.#unacknowledged.slice(0, count).map(({ sender }) => sender);
-    // The links that share a stream take turns. Any answer lets them go on, since some servers miscount.
+    // The links that share a stream take turns. Any `<a/>` unblocks them, even one that acknowledges too little, since
+    // some servers miscount.
     const senders = new Set([...[...this.#blocked].reverse(), ...acknowledged]);
     this.#blocked.clear();
     this.#advance({ type: 'ack.received', h });
@@ -284,7 +286,8 @@ export class Acknowledgements {
     }
   }
 
-  /** Both ends have counted a stanza that is given up here, so an answer that nobody awaits takes its number. */
+  /** Sends the unacknowledged stanzas again after a resumption. A stanza that is given up is replaced by an answer that
+   *  nobody awaits, so that the counts of both ends still agree. */
   #resend(): void {
     const [oldest] = this.#unacknowledged;
     if (oldest === undefined) return;

@@ -189,7 +189,8 @@ export class ComponentStream implements PeerStream {
   }
 
   #receive(element: Element): void {
-    // Gateways build stanzas with the libraries of clients and servers. A stream error would lose what follows.
+    // Gateways build stanzas with libraries for clients or servers, so those namespaces are accepted. A stream error
+    // would lose the stanzas that follow.
     if (element.attrs.xmlns === NS.client || element.attrs.xmlns === NS.server) delete element.attrs.xmlns;
     this.#inbox.take({
       stanza: this.#state.hasTag('established') ? element : undefined,

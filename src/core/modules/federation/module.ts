@@ -1,5 +1,5 @@
-/** Joins other servers and components to the core. Not here: their streams (federation.ts), the checks of what users
- *  believe about them (beliefs/reconciler.ts). @module */
+/** Joins other servers and components to the core. Not here: their streams (federation.ts), the checks that users' view
+ *  of their presence and rooms is still true (beliefs/reconciler.ts). @module */
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Module } from '../../kernel/modules.ts';
 import { federationOf } from './federation.ts';

@@ -25,13 +25,13 @@ export interface OutboundStanza {
   readonly at?: number;
   /** How many streams have carried it, and ended without its acknowledgement. It may have arrived each time. */
   readonly losses?: number;
-  /** How many of these the other server has ended because of something that it has read. */
+  /** How many of those streams the other server has ended with an error that a stanza may have caused. */
   readonly refusals?: number;
   /** The other server has refused this very stanza, so only a smaller substitute may go out. */
   readonly isRefused?: boolean;
-  /** What its last stream has carried in its place (link/substitute.ts). */
+  /** The smaller stanza that was last sent in place of this one (link/substitute.ts). */
   readonly substitute?: Element | undefined;
-  /** As it was last written, it is longer than every server must read. */
+  /** The stanza, as last written, is longer than the 10,000 bytes that every server must read. */
   readonly isLarge?: boolean;
   /** Its place among all stanzas for other servers. */
   readonly number: number;

@@ -28,7 +28,8 @@ export interface Asked {
    *  @param only the one address to tell
    *  @param since when it happened, for an event that is not new (XEP-0203) */
   tell(node: Node, event: Element, only?: string, since?: number): void;
-  /** Decides about the content of a message that names the requester to an owner (../../routing/gate.ts).
+  /** Passes the content of a message to a node's owner through the filters, as if the requester had sent it
+   *  (../../routing/gate.ts).
    *  @returns the content to send, if any */
   gate(content: Element, to: string): Task<Element | undefined>;
   /** Told of each item that is published, with its payload, or retracted. */

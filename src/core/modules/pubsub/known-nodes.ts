@@ -16,7 +16,8 @@ const lasting = { item_expire: ['max'] };
 const closed = { access_model: ['whitelist'], ...lasting };
 
 const known: readonly Known[] = [
-  // Bookmarks include passwords. A client's number for them is a guess at a limit, not a wish to lose the oldest.
+  // Bookmarks include passwords, so the node is closed. A client's `max_items` is only its guess at the server's limit,
+  // so it is overridden: otherwise the oldest bookmarks would be dropped.
   { names: /^urn:xmpp:bookmarks:1$/, usual: many, fixed: { ...closed, max_items: ['max'] } },
   { names: /^urn:xmpp:mds:displayed:0$/, usual: many, fixed: closed },
   { names: /^storage:bookmarks$/, usual: closed, fixed: closed },

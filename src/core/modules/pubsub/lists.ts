@@ -9,8 +9,8 @@ import { NS } from '../../xml/namespaces.ts';
 import { pubsubError } from './access.ts';
 import { mostItems } from './options.ts';
 
-/** How many items the store keeps at a publication. Read positions give way, the least recent first: no client
- *  retracts one, so a refusal would end their synchronization for every new conversation. */
+/** How many items the store keeps at a publication. A full node of read positions drops its least recent item: no
+ *  client retracts one, so a refusal would stop the synchronization of every new conversation. */
 export const keptAt = ({ name, options }: Node, { limits }: Collection): number =>
   Math.min(mostItems(options), name === NS.displayed ? limits.items : unbounded);
 
@@ -22,7 +22,7 @@ export const mayBeFull = (node: Node, collection: Collection): boolean =>
 export const nodeFull = (most: number): StanzaError =>
   pubsubError('conflict', 'node-full', `The node keeps no more than ${most} items.`);
 
-/** The error for a new item of a full list. The caller has the node to itself (turns.ts) if it may be full. */
+/** The error for a new item at a full node. If the node may be full, the caller must have exclusive use (turns.ts). */
 export function* listRefusal(collection: Collection, node: Node, id: string): Task<StanzaError | undefined> {
   if (!mayBeFull(node, collection)) return undefined;
   const { owner, limits } = collection;

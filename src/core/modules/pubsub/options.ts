@@ -129,7 +129,8 @@ export const isOn = (options: Options, name: string): boolean => options[name]?.
 /** The first value of an option; empty if it has none. */
 export const optionOf = (options: Options, name: string): string => options[name]?.[0] ?? '';
 
-/** Beyond how many items the oldest go. With `max` none does: a full node refuses a new one (lists.ts). */
+/** The number of items beyond which a node drops its oldest. With `max` it drops none, and refuses a new item when it
+ *  is full (lists.ts). */
 export function mostItems(options: Options): number {
   if (!isOn(options, 'persist_items')) return 0;
   const most = optionOf(options, 'max_items');
@@ -151,7 +152,7 @@ export function readOptions(
     const name = field.startsWith('pubsub#') ? field.slice('pubsub#'.length) : '';
     const option = Object.hasOwn(all, name) ? all[name] : undefined;
     if (option === undefined) return new StanzaError('not-acceptable', `A node has no option ${field}.`); // §7.1.5
-    // An empty field chooses no number, and the usual 1 would remove all items but the newest.
+    // An empty `max_items` is ignored. Taken as the default of 1, it would remove all items but the newest.
     if (name === 'max_items' && values.join('') === '') continue;
     const read = valuesOf(option, values, limits);
     const isRefused = option.refused !== undefined && read?.[0] === option.refused;

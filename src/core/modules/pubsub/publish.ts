@@ -79,7 +79,7 @@ function* overwritingFault(asked: Asked, node: Node, id: string, most: number): 
   if (displace === 'any' || most === unbounded) return undefined;
   const page = yield* ask({ ...oneItem, owner: collection.owner, node: node.name });
   const [oldest] = page?.items ?? [];
-  // An imported node may have more than `most`.
+  // The excess can be above 1, since an imported node may have more items than `most`.
   const excess = (page?.count ?? 0) + (replaced === undefined ? 1 : 0) - most;
   const isAllowed = oldest === undefined || excess <= 0 || (excess === 1 && covers(displace, oldest, from, removals));
   return isAllowed ? undefined : nodeFull(most);

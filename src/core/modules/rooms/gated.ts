@@ -12,7 +12,8 @@ import type { Received } from './state/room.ts';
 
 export class GatedMessages {
   readonly #kernel: Kernel;
-  /** By the stanza that has asked for them: how many are at the gate, and whether the room has done its part. */
+  /** For each received stanza: how many of the messages that it caused are still at the gate, and whether the room has
+   *  finished with it. */
   readonly #open = new WeakMap<Received, { count: number; isFinished: boolean }>();
 
   constructor(kernel: Kernel) {
@@ -33,15 +34,16 @@ export class GatedMessages {
     this.#kernel.run(passing, end, () => end({ reason: { code: 'store-failed' }, isSilent: false }));
   }
 
-  /** A stanza has been dealt with once its messages have passed, or its sender would take a lost one for sent. */
+  /** Reports a stanza as handled, but only once its messages have passed the gate. Otherwise its sender could get an
+   *  acknowledgement for an invitation that is then lost. */
   finish(received: Received): void {
     const open = this.#open.get(received);
     if (open !== undefined && open.count > 0) open.isFinished = true;
     else received.done?.();
   }
 
-  /** A refused invitation returns to its room, which tells the inviter. The room would take some other conditions for
-   *  the loss of an occupant. */
+  /** Drops or bounces a message that the gate has stopped. A bounced invitation returns to its room, which tells the
+   *  inviter. The condition is always `policy-violation`, since some others would make the room remove an occupant. */
   #withhold(message: Element, to: Jid, { reason, isSilent }: Withheld): void {
     if (isSilent) settle(this.#kernel, message, to, { fate: 'dropped', rule: 'a filter has taken it', reason });
     else bounce(this.#kernel, message, to, reason, 'policy-violation');

@@ -16,7 +16,7 @@ export function roomsModule(kernel: Kernel, config: RoomsConfig): Module {
       entryAdded: (entry) => entry.event && unreceived.entered(entry),
       entryLeft: (entry) => entry.event && unreceived.left(entry),
       notesUpdating: () => unreceived.update(),
-      // A notice of an overflow may be among them.
+      // The stored messages that are removed may include the notice of an overflow.
       storedRemoving: (account) => overflow.forget(account),
       accountRemoved: (account) => overflow.forget(account),
     },

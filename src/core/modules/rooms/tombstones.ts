@@ -66,8 +66,8 @@ export class Tombstones {
     return this.#all.has(room);
   }
 
-  /** The answer to a stanza for a reserved address; undefined if the address is free for the sender. An
-   *  administrator's client is refused too, since it may only follow a bookmark; she has the operation for that. */
+  /** The answer to a stanza for a reserved address; undefined if the address is free for the sender. An administrator's
+   *  client is refused too, since it may just be joining from a bookmark. She can create the room with an operation. */
   refusalOf(received: Received): readonly Sent[] | undefined {
     const { stanza, from, to } = received;
     const tombstone = this.#all.get(to.bare);

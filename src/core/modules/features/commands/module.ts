@@ -24,7 +24,7 @@ export function commandsModule(): Module {
     answers: {
       reloadableFeatures(config, fixed) {
         const features = commandFeaturesOf(config, fixed);
-        // Commands in progress live in the present menu, so it stays if it can.
+        // The present extensions hold the commands in progress, so a reload keeps them unless `hasAdmins` changes.
         if (present?.hasAdmins !== hasAdmins(config)) present = { hasAdmins: hasAdmins(config), features };
         return present.features;
       },

@@ -35,7 +35,7 @@ export interface Invitation {
   readonly group?: string | undefined;
   /** Who has made it, unless the operator has. */
   readonly issuer?: Issuer | undefined;
-  /** Its maker has confirmed that it replaces an open one for the same name. This is not stored. */
+  /** The issuer has confirmed that this invitation replaces an open one for the same name. This flag is not stored. */
   readonly mayReplace?: boolean | undefined;
 }
 
@@ -75,10 +75,10 @@ export function creationOf(invitation: Invitation): AuditedChange {
 /** The account of a localpart. */
 export const accountAt = (domain: string, name: string): BareJid => `${name}@${domain}` as BareJid;
 
-/** Stores an invitation. With consent it replaces one for the same name. Expired ones are deleted, and revoked ones
- *  only at a limit, since it takes several requests to recognize them.
+/** Stores an invitation. With `mayReplace` it replaces one for the same name. Expired invitations are deleted each
+ *  time; revoked ones only when a limit is reached, since it takes several requests to recognize them.
  *  @param limit how many open invitations may name its contact
- *  @param expiryTime by which expired ones are deleted, in milliseconds since the epoch */
+ *  @param expiryTime the time by which expiry is judged, in milliseconds since the epoch */
 export function* issue(
   domain: string,
   invitation: Invitation,
@@ -136,8 +136,8 @@ export function* isAuthorized(policy: Policy, invitation: Invitation): Task<bool
   return contact === undefined || !isDisabledMark(yield* ask(readDisabled(accountAt(policy.domain, contact))));
 }
 
-/** Whether its contact has been removed since it was made, or its name has got an account in another way. The link
- *  must not work again when that account is removed. */
+/** Whether an invitation's contact has been removed since it was made, or an account of its name has been created in
+ *  another way. The invitation stays obsolete when that account is removed, so that its link doesn't work again. */
 function* isObsolete(domain: string, { name, contact, at }: Invitation): Task<boolean> {
   if (contact !== undefined && ((yield* inviterSince(accountAt(domain, contact))) ?? Infinity) > at) return true;
   if (name === undefined) return false;

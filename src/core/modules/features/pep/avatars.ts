@@ -85,12 +85,12 @@ export function withoutPicture({ attrs, children }: Element): Element {
   return vcard;
 }
 
-/** Whether the nodes have an item, which readers see in the place of the vCard's picture. */
+/** Whether an account has published an avatar, which readers see in place of the vCard's picture. */
 export function* hasAvatar(account: Account['jid']): Task<boolean> {
   return (yield* newestOf(account)) !== undefined;
 }
 
-/** Whether somebody may not read the picture at the nodes. Everybody may read the stored vCard, so that has no copy. */
+/** Whether an avatar node is not public. The stored vCard must then have no picture, since everybody may read it. */
 export const isPictureRestricted = ({ collection: { nodes } }: Owned): boolean =>
   avatarNodes.flatMap((name) => nodes.get(name) ?? []).some((node) => !isPublic(node));
 

@@ -157,7 +157,7 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
         && avatarNodes.includes(node ?? '')
         && accessChanges.includes(action)
         && isPictureRestricted(owned);
-      // A picture that an item has replaced would be shown again once that item has gone.
+      // The vCard's picture is dropped once an avatar replaces it, or it would reappear when that avatar is removed.
       if (hadAvatar || ((isHidden || (changesAvatar && action === 'publish')) && (yield* hasAvatar(owner))))
         yield* dropStoredPicture(owner);
       if (convertsBookmarks && node === NS.bookmarks) yield* tellList(nodes, owned);
@@ -203,7 +203,7 @@ export function pep({ domain, limits, convertsBookmarks = true, convertsAvatars 
         && hasRoomForPicture(owned)
         && serialize(payload).length <= host.config.documentLimit
         && Boolean(photoIn(payload));
-      // `answered` stores the request's vCard as it is from here on.
+      // `answered` stores the request's payload, so the picture must be taken out before it runs.
       if (isWithheld) payload.children = withoutPicture(payload).children;
       const given = yield* answered;
       if (owned === undefined) return given;

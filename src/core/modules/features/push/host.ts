@@ -1,4 +1,4 @@
-/** All that push notifications may use of the core. Not here: what they hear of it (module.ts). @module */
+/** The parts of the core that push notifications may use. Not here: the events that they get (module.ts). @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import type { ChoiceHost, ReportHost, WriteHost } from '../../../kernel/delivery-hosts.ts';
@@ -26,7 +26,7 @@ export interface UnreadMessages {
   };
 }
 
-/** What push has other parts do. */
+/** The actions that push notifications ask of other parts of the core. */
 export interface PushPorts {
   readonly missed: UnreadMessages;
   /** Asks a push service. `isAnswered` tells an empty result from no answer. */

@@ -39,7 +39,8 @@ export function pushModule(kernel: Kernel, missed: UnreadMessages): Module {
   };
 }
 
-/** Push may be switched on again, so a lost telephone's registrations end also while it is off. */
+/** The module for a core with push switched off. It still revokes the registrations of a lost device, since push may be
+ *  switched on again. */
 export const withoutPush = (kernel: Kernel): Module => ({
   on: {
     loginsRevoked: (account) => kernel.run(revokeStored(account)),

@@ -60,8 +60,8 @@ function* enable(notifier: Notifier, { payload, resource }: IqRequest, at: numbe
   return refusal ?? null;
 }
 
-/** Whether a registration may give its place to a new one: its login has ended, or its device has a new node at the
- *  same service. Any other may be the only way to wake a phone. */
+/** Whether a new registration may replace an old one: the old one's login has expired, or its device has a new node at
+ *  the same service. Any other registration stays, since it may be the only way to wake a phone. */
 const isSuperseded = ({ jid, client, expiry = Infinity }: Enabled, next: Enabled, at: number): boolean =>
   expiry <= at || (client === next.client && jid === next.jid);
 

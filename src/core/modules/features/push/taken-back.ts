@@ -1,6 +1,6 @@
-/** Keeps a text that has been taken back out of the notifications that still wait. These wait in many places, some at
- *  other homes and before they have a notice, so each is checked when it goes out. Spec: XEP-0424 §4. Not here: what is
- *  taken back (../../erasure/places.ts). @module */
+/** Keeps the text of a retracted or erased message out of the push notifications that still wait. These wait in many
+ *  places, some at other homes or before they have a notice, so each is checked when it is sent. Spec: XEP-0424 §4. Not
+ *  here: which messages are taken back (../../erasure/places.ts). @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import { meaningOf, namesOf } from '../../../messages/meaning.ts';
@@ -9,7 +9,8 @@ import { Recent } from '../../../support/recent.ts';
 import { detached } from '../../../xml/detached.ts';
 import { NS } from '../../../xml/namespaces.ts';
 
-/** Names that are remembered. A notification that waits longer than seconds is cleared at once. */
+/** The most message names that are remembered. They are needed only for seconds: a notification that waits longer loses
+ *  its text as soon as the message is taken back. */
 const MOST_NAMES = 10_000;
 
 /** A message, by the id that a room or an archive has given it, or by the one that its sender has. */
@@ -19,17 +20,18 @@ export type MessageName =
 const keyOf = (name: MessageName): string =>
   detached(JSON.stringify('by' in name ? [name.by, name.id] : [name.to, name.from, name.id]));
 
-/** An occupant is known by the full JID. */
+/** The sender of a message: the full JID for an occupant, since all occupants share the room's bare JID. */
 const senderOf = ({ attrs: { type, from = '' } }: Element): string =>
   type === 'groupchat' ? from : (from.split('/')[0] ?? '');
 
 export class TakenBack {
-  /** By name, the number of the last notice that it covers. Senders use their ids again, and rooms don't. */
+  /** For each message name that was taken back, the number of the last notice that must lose its text. A sender may
+   *  reuse an id, so hers covers only earlier notices; the id of a room or an archive is unique, and covers all. */
   readonly #covered = new Recent<number>(MOST_NAMES);
   readonly #texts = new WeakMap<Notice, { readonly number: number; readonly keys: readonly string[] }>();
   #count = 0;
 
-  /** Notes whose text a notice has. */
+  /** Remembers which message a notice's text is from, so that {@link clear} can remove the text. */
   watch(notice: Notice, message: Element, to: BareJid): Notice {
     if (notice.text === undefined) return notice;
     const given = message.getChildren('stanza-id', NS.stanzaIds).map(({ attrs: { by = '', id = '' } }) => ({ by, id }));
@@ -49,7 +51,8 @@ export class TakenBack {
   }
 }
 
-/** The names that a message for an account retracts, where no room of this server decides about that.
+/** The names of the messages that a retraction for an account retracts. There are none if a room of this server decides
+ *  about the retraction.
  *  @param roomsDomain the domain of this server's rooms */
 export function retractedBy(message: Element, to: BareJid, roomsDomain: string | undefined): readonly MessageName[] {
   const { kind, target: id = '' } = meaningOf(message);

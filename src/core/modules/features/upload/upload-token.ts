@@ -21,7 +21,7 @@ export interface Slot {
   readonly account: BareJid;
   /** Until when the upload may begin, in milliseconds since the epoch. */
   readonly until: number;
-  /** Tells the account from a later one of its name. A slot may have none, as that of a component. */
+  /** Distinguishes the account from a later account of the same name. Some slots have none, such as a component's. */
   readonly generation?: string | undefined;
 }
 

@@ -82,7 +82,8 @@ function isRestricted({ collection }: Owned): boolean {
   return node !== undefined && !isPublic(node);
 }
 
-/** Changes of the profile take turns, since each decides by the node what the vCard may have. No node has this name. */
+/** Runs the changes of one profile one at a time, since each reads the node to decide what the vCard may contain. The
+ *  key of the queue ends in a null character, so that it is not the name of a node. */
 const alone = (host: Host, { collection }: Owned, work: Task<IqAnswer>): Task<IqAnswer> =>
   inTurn(
     kernelOf(host),
@@ -105,8 +106,8 @@ function* read(owned: Owned, { from }: IqRequest, answered: Task<IqAnswer>): Tas
   return withProperties(restricted.length === 0 ? vcard : withChildren(vcard, [...restricted, ...fields]), item.vcard4);
 }
 
-/** Publishes first, so that a refused vCard changes nothing. Where no item would hide the vCard's fields, it is kept
- *  also if the node can't take them. */
+/** Saves a vCard. Its vCard4 is published first, so that a refusal changes nothing. A public node without an item is
+ *  the exception: nothing would hide the vCard's fields, so the vCard is saved even if the publication is refused. */
 function* save(host: Host, owned: Owned, { payload }: IqRequest, answered: Task<IqAnswer>): Task<IqAnswer> {
   const item = yield* itemOf(owned);
   const vcard4 = updated(item?.vcard4, payload);
@@ -115,7 +116,7 @@ function* save(host: Host, owned: Owned, { payload }: IqRequest, answered: Task<
   if (published instanceof StanzaError && (item !== undefined || isRestricted(owned))) return published;
   const restricted = isRestricted(owned) ? sameAsIn(payload, vcard4) : [];
   yield* writeFields(owned.account.jid, documents.restricted, restricted);
-  // `answered` stores the request's vCard as it is from here on.
+  // `answered` stores the request's payload, so the restricted fields must be taken out before it runs.
   payload.children = payload.children.filter((child) => typeof child === 'string' || !restricted.includes(child));
   return yield* answered;
 }
@@ -167,7 +168,7 @@ function* unpublishedOf({ account, collection: { nodes } }: Owned): Task<Element
   return vcard4?.children.length && !nodes.has(NODE) ? vcard4 : undefined;
 }
 
-/** The stored vCard follows only a request that has succeeded. */
+/** Passes on a request that changes the node, and updates the stored vCard only if that request has succeeded. */
 function* change(host: Host, owned: Owned, request: IqRequest, action: Element): Task<IqAnswer> {
   const unpublished = yield* unpublishedOf(owned);
   const former = unpublished ?? (yield* itemOf(owned))?.vcard4;

@@ -6,13 +6,13 @@ import { tel, xmpp, type Scheme } from './uris.ts';
 
 /** A kind of field that both formats have. */
 interface Kind {
-  /** Its element in the old vCard. */
+  /** The name of the field's element in the old vCard. */
   readonly old: string;
-  /** Its property in vCard4. */
+  /** The name of the field's property in vCard4. */
   readonly property: string;
-  /** By the children of the property, the children of the old element. An empty name stands for its own text. */
+  /** Maps each child of the property to a child of the old element. An empty name means that element's own text. */
   readonly values: Readonly<Record<string, string>>;
-  /** What makes a URI of the old text. */
+  /** The scheme that converts between the old field's text and a URI. */
   readonly scheme?: Scheme;
   /** Whether a text without a URI may be written as text (RFC 6350 §6.4.1). */
   readonly takesText?: true;

@@ -1,5 +1,5 @@
-/** The stored vCard beside the node of vCard4. Everybody may read that vCard, also on the server to which it is
- *  exported, so it has no field of a node that is not public. Spec: XEP-0054 §3.3, XEP-0292. Not here: the requests
+/** Keeps the stored vCard in step with the vCard4 node. Everybody may read that vCard, also on a server to which it is
+ *  exported, so it has no field from a node that is not public. Spec: XEP-0054 §3.3, XEP-0292. Not here: the requests
  *  (conversion.ts). @module */
 import { Element, parse } from 'ltx';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
@@ -37,8 +37,8 @@ export function* restrictedFields(account: BareJid, vcard4: Element | undefined)
   return stored === undefined ? [] : sameAsIn(stored, vcard4);
 }
 
-/** Makes the stored fields agree with the node after a change. A field that the former item had replaced goes, or it
- *  would be shown again once the item lacks its kind. */
+/** Updates the stored vCard after a change of the node. A field that the former item had replaced is deleted, or its
+ *  old value would reappear once the item has no property of that kind. */
 export function* followNode(
   account: BareJid,
   former: Element | undefined,

@@ -29,7 +29,7 @@ export const xmpp: Scheme = {
     return `xmpp:${user}${host}${resource === undefined ? '' : `/${encodeURIComponent(resource)}`}`;
   },
   textOf(uri) {
-    // An authority names the account that is to act, and a query the action.
+    // The URI's authority (the account that is to act) and its query (the action) are no part of the address.
     const address = decoded(/^xmpp:(?:\/\/[^/?#]*\/)?([^?#]*)/i.exec(uri.trim())?.[1]);
     return address !== undefined && parseJid(address) !== undefined ? address : undefined;
   },

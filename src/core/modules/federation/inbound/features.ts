@@ -20,7 +20,7 @@ export function featuresXml(config: CoreConfig, { secure, startTls }: Channel, {
   if (isOpen && dialback) offers += `<dialback xmlns="${NS.dialbackFeature}"><errors/></dialback>`;
   // Where there is no certificate to show, no features follow the proof (XEP-0220 §2.1): these are the last before stanzas come (XEP-0198 §5).
   if (isCounted && (isProved || (isOpen && dialback && !mayShow))) offers += `<sm xmlns="${NS.streamManagement}"/>`;
-  // For the same reason, the limits are those after the proof as soon as one can be given.
+  // No features may follow the proof, so the limits for a proved server are announced as soon as it can give a proof.
   offers += limitsXml(config, isOpen ? 'server' : 'stranger');
   return `<stream:features>${offers}</stream:features>`;
 }

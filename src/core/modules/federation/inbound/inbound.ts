@@ -47,7 +47,7 @@ export interface InboundHost extends InboundStreamHost, Senders {
   verify(verification: Verification): void;
   /** The other server's word on a key, over a stream that it has opened itself. */
   receiveVerdict(pair: Pair, verdict: Element): void;
-  /** The other server ends the stream with this error. */
+  /** Notes the stream error with which the other server ends a stream. */
   noteError(stream: StreamId, error: Element): void;
   /** The stream is over, and once its connection is gone, everything has been read. */
   release(stream: StreamId): void;
@@ -65,7 +65,8 @@ export class Inbound implements PeerStream, Resumable {
   #state = stepPeer.initial;
   /** This server has said goodbye, and takes the stanzas that were on their way (RFC 6120 §4.4). */
   #isParting = false;
-  /** What the peer reads over this stream, if it has asked for both directions (XEP-0478 §3). */
+  /** The peer's limits for stanzas on this stream, if it has asked to use the stream in both directions
+   *  (XEP-0478 §3). */
   limits: PeerLimits | undefined;
 
   constructor(kernel: Kernel, host: InboundHost, opening: Opening) {

@@ -59,8 +59,9 @@ export class LinkQueue implements Sender {
     return hasRoom;
   }
 
-  /** Keeps a stanza for a server that reads slowly. One line in a large room is thousands of stanzas, so the limit is
-   *  on characters. Large stanzas may fill half of it, which leaves room for chat behind a flood of pictures. */
+  /** Queues a stanza for a server that reads slowly. One message in a large room makes thousands of stanzas, so the
+   *  limit counts characters. Large stanzas may fill only half of it, so that a flood of pictures leaves room for
+   *  chat. */
   addToBacklog(outbound: OutboundStanza): void {
     const { stanza } = outbound;
     const { length } = serialize(stanza);
@@ -108,7 +109,7 @@ export class LinkQueue implements Sender {
     if (goodbyes.length > 0) this.#waiting = [...goodbyes, ...this.#waiting].sort(byNumber);
   }
 
-  /** Hands over what waits, also what is added meanwhile, up to the first stanza that is not taken. */
+  /** Passes the waiting stanzas to `take`, including those that are added meanwhile, until it refuses one. */
   drain(take: (outbound: OutboundStanza) => boolean): void {
     while (this.#waiting.length > 0) {
       const waiting = this.#waiting.splice(0);

@@ -68,7 +68,7 @@ export class LinkStream implements CountedStream {
   #isBidirectional = false;
   /** The closing tag is sent, after which the kernel sends nothing (RFC 6120 §4.4). */
   isEnded = false;
-  /** What the other server reads, by its latest features (XEP-0478 §4). */
+  /** The other server's limits for stanzas, from its latest features (XEP-0478 §4). */
   limits: PeerLimits;
   /** The other server has ended the stream because of something that it has read. */
   isRefused = false;
@@ -250,7 +250,8 @@ export class LinkStream implements CountedStream {
     const { attrs: { xmlns, type }, name } = element;
     const isAnswered = this.#isBidirectional && this.isHeard;
     if (xmlns === undefined && isAnswered) return this.#answerPing(element) ? undefined : this.#receive(element);
-    // ejabberd returns what it can't read over the stream that has brought it, and doesn't count that (DESIGN D30).
+    // An error is taken even on a one-way stream: ejabberd bounces a stanza that it can't read over the stream that
+    // brought it, and leaves the bounce out of its stream management count (DESIGN D30).
     if (xmlns === undefined && type === 'error' && this.isHeard) return void this.inbox.take(element, this.#lang);
     if (xmlns === NS.streams && name === 'features') return this.#readFeatures(element);
     if (xmlns === NS.streams && name !== 'error') return undefined;

@@ -44,7 +44,7 @@ export interface LinkHost extends LinkStreamHost {
   readonly failures: LinkFailures;
   /** A name for a new stream. */
   nextStream(): StreamId;
-  /** What the other server reads over a stream that it has opened. */
+  /** The other server's limits for stanzas on a stream that it has opened. */
   limitsOf(stream: StreamId): PeerLimits | undefined;
   /** The link has nothing to do and nothing to wait for any more. */
   rested(link: Link): void;
@@ -266,7 +266,8 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     else this.#follow(this.#stream?.take(input));
   }
 
-  /** A ping has a deadline of its own, and its answer may come over another stream. */
+  /** Checks that the other server is alive, unless a ping is outstanding: that has a deadline of its own, and its
+   *  answer may come over another stream. */
   ask(): void {
     if (this.isUp && !this.isAwaitingPing) this.#stream?.ask();
   }
@@ -393,8 +394,8 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     }
   }
 
-  /** Sends a stanza, or returns one that the other server can't read.
-   *  @returns false if it has to wait for an acknowledgement */
+  /** Sends a stanza, or bounces it if the other server can't read it.
+   *  @returns false if the stanza has to wait for an acknowledgement */
   #send(given: OutboundStanza): boolean {
     const stream = this.#stream;
     invariant(stream !== undefined, 'a link that is up has a stream');
@@ -408,10 +409,10 @@ export class Link implements PeerStream, LinkStreamOwner, SendingLink {
     const counts = stream.management.counts ?? this.#pings?.counts;
     const oldest = counts?.oldestOf(this.#queue);
     const mayGo = mayFollow(oldest, outbound);
-    // What is acknowledged before a large stanza doesn't come twice if that ends the stream.
+    // A large stanza may end the stream. Earlier stanzas that are acknowledged by then need not be repeated.
     if (oldest !== undefined && (!mayGo || outbound.isLarge === true)) counts?.ask();
     if (!mayGo) return false;
-    // A sibling has no line, and a server that stops has no time to wait.
+    // Pacing is skipped for a sibling, whose link has no socket, and during a shutdown, which has no time to wait.
     const isPaced = !this.#isToSibling && !hasClosedLinks(this.#kernel.shutdown);
     this.#isBehind = isPaced && counts?.makeRoom(xml.length, this.#queue) === false;
     if (this.#isBehind) return false;

@@ -1,5 +1,5 @@
-/** What another server reads without ending its stream, and whether a stanza is within that. Spec: XEP-0478 §3, §4, RFC
- *  6120 §13.12; DESIGN D30. Not here: what is sent instead (substitute.ts). @module */
+/** The limits within which another server reads a stanza without ending its stream, and the check of a stanza against
+ *  them. Spec: XEP-0478 §3, §4, RFC 6120 §13.12; DESIGN D30. Not here: what is sent instead (substitute.ts). @module */
 import type { Element } from 'ltx';
 import { withoutEntities } from '../../../../../machines/stanzas/entities.ts';
 import type { CoreConfig } from '../../../config/config.ts';
@@ -20,8 +20,9 @@ export interface PeerLimits {
 /** Every server must read a stanza of this size. */
 export const SAFE_BYTES = 10_000;
 
-/** Prosody and ejabberd take 512 KiB, but ejabberd counts what it reads together with the stanza's end. The limit on
- *  elements is Prosody's. Depth and attributes are the defaults of Waystate, which has not always announced them. */
+/** The limits of a server that announces none. Prosody and ejabberd take 512 KiB, but ejabberd also counts the bytes
+ *  that arrive together with the stanza's end. The limit on elements is Prosody's. Depth and attributes are the
+ *  defaults of Waystate. */
 const assumed: PeerLimits = { bytes: 524_288 - 4_096, depth: 64, attributes: 64, elements: 25_000 };
 
 /** Waystate reads 64 prefixes around an element, and a stream header declares two. */
@@ -29,15 +30,17 @@ const MOST_PREFIXES = 62;
 
 const numberIn = (text = ''): number | undefined => (/^[1-9]\d*$/.test(text.trim()) ? Number(text) : undefined);
 
-/** The limits of a server. An operator who has allowed deeper stanzas here wants them forwarded too.
- *  @param announcement its `<stream:features/>` or `<bidi/>`
- *  @param isProved it was sent after the proof */
+/** The limits that another server has announced, or the assumed ones. The assumed depth and attributes are at least our
+ *  own limits, since an operator who has raised those wants such stanzas forwarded too.
+ *  @param announcement the server's `<stream:features/>` or `<bidi/>`
+ *  @param isProved whether the announcement came after authentication */
 export function peerLimitsIn(announcement: Element | undefined, config: CoreConfig, isProved = false): PeerLimits {
   const { streamLimits: own } = config;
   const limits = announcement && childIn(announcement, 'limits', NS.streamLimits);
   const shape = limits && childIn(limits, 'shape', NS.shapeLimits);
   const bytes = numberIn(limits && ownText(limits, 'max-bytes')) ?? assumed.bytes;
-  // Prosody 13 states its limit for strangers here, and nothing can correct that after `<bidi/>` or dialback.
+  // Prosody 13 announces its limit for unauthenticated peers here, and no features follow `<bidi/>` or dialback to
+  // correct it. So a limit that small is ignored.
   const isForStrangers = !isProved && shape === undefined && bytes <= SAFE_BYTES;
   return {
     bytes: isForStrangers ? assumed.bytes : bytes,
@@ -50,7 +53,7 @@ export function peerLimitsIn(announcement: Element | undefined, config: CoreConf
 /** The bytes of an element as it is sent. */
 export const sentBytes = (xml: string): number => byteLength(withoutEntities(xml), 0);
 
-/** Whether a text is sent in more bytes than these. A character takes at most three, so most texts need no counting. */
+/** Whether XML takes more than `bytes` when sent. A character takes at most three, so most texts need no counting. */
 export const isLonger = (xml: string, bytes: number): boolean => 3 * xml.length > bytes && sentBytes(xml) > bytes;
 
 /** How many elements an element is made of; infinitely many if one is too deep or has too many attributes.

@@ -22,24 +22,26 @@ const refusals: ReadonlySet<string> = new Set([
   'unsupported-stanza-type',
 ]);
 
-/** Two among others, one alone, and then its substitute's is one too many. */
+/** The most refused streams that a stanza outlasts: two on which it was sent with others, and one on which it was sent
+ *  alone. If its substitute is refused too, the stanza is bounced. */
 const MOST_REFUSALS = 3;
 
 /** How often a message for a sibling is sent again after a lost stream. Each move of a cluster's home ends a stream,
  *  and several can happen while one message waits for a dead node. A sibling recognizes the repetitions. */
 const SIBLING_REPETITIONS = 5;
 
-/** Whether a stream error blames something that its sender has read. It doesn't say what. */
+/** Whether a stream error may have been caused by a stanza. The error doesn't say by which. */
 export const isRefusal = (error: Element): boolean => childElements(error).some(({ name }) => refusals.has(name));
 
-/** A stanza that may have ended a stream travels alone, so that the next end names it and takes no other along. A large
- *  one is suspected without a stream error too, since a reset of the connection often overtakes that. */
+/** Whether a stanza is suspected of having ended a stream. It is then sent alone, so that another failure identifies it
+ *  and loses no other stanza. A large stanza is suspected even without a stream error, since a reset of the connection
+ *  often overtakes that error. */
 const travelsAlone = ({ losses = 0, refusals = 0, isLarge }: OutboundStanza): boolean =>
   refusals > 1 || (losses > 0 && isLarge === true);
 
-/** Whether a stanza may go out now, or waits for an acknowledgement. A large one doesn't follow repetitions either,
- *  which a further loss would return.
- *  @param oldest the first stanza of its link that is on its way */
+/** Whether a stanza may be sent now, or must wait for an acknowledgement. A large stanza also waits behind repeated
+ *  ones: if it ended the stream, they would be lost a second time and bounce.
+ *  @param oldest the oldest unacknowledged stanza of the link */
 export const mayFollow = (oldest: OutboundStanza | undefined, next: OutboundStanza): boolean =>
   oldest === undefined
   || !(travelsAlone(oldest) || travelsAlone(next) || (oldest.losses !== undefined && next.isLarge === true));

@@ -1,6 +1,6 @@
-/** What goes to another server in the place of a stanza that it can't read, where no sender could take the stanza back
- *  and send a smaller one. Spec: XEP-0478 §4, XEP-0059 §2, RFC 6120 §8.2.3; DESIGN D30. Not here: the limits
- *  (peer-limits.ts). @module */
+/** Makes a smaller substitute for a stanza that another server can't read. This is for stanzas that a bounce would not
+ *  help, because their sender can't send a smaller one. Spec: XEP-0478 §4, XEP-0059 §2, RFC 6120 §8.2.3; DESIGN D30.
+ *  Not here: the limits (peer-limits.ts). @module */
 import { Element } from 'ltx';
 import { StanzaError, errorElement } from '../../../stanzas/error.ts';
 import { pagerOf, withEntries } from '../../../stanzas/pages.ts';
@@ -21,12 +21,12 @@ export function substituteFor(stanza: Element, limits: PeerLimits): Element | un
   if (type === 'error') return shortened(stanza, limits, [stanza], ownChildren(stanza, 'error').slice(0, 1));
   if (stanza.name === 'presence') return shortPresence(stanza, limits);
   if (stanza.name === 'iq') return type === 'result' ? shortResult(stanza, limits) : undefined;
-  // A session or an occupant has written all of a message; a room or a node has only wrapped it.
+  // A message from a full JID bounces, since its author can shorten it. A room or a node only wraps another's content.
   const path = from.includes('/') ? undefined : (archiveResultIn(stanza) ?? eventIn(stanza));
   return path && shortened(stanza, limits, path);
 }
 
-/** Presence changes a state at its recipient, which matters more than its status text. */
+/** Shortens presence. It is not bounced, since the change of availability matters more than the status text. */
 function shortPresence(presence: Element, limits: PeerLimits): Element | undefined {
   const copy = new Element('presence');
   for (const name of ['from', 'to', 'type', 'id', 'xml:lang']) {
@@ -39,7 +39,8 @@ function shortPresence(presence: Element, limits: PeerLimits): Element | undefin
   return shortened(copy, limits, [copy], kept);
 }
 
-/** A request always gets an answer: a page, a vCard without its largest fields, or else an error. */
+/** Shortens an iq result, since each request needs an answer: to a page, a vCard without its largest fields, or an
+ *  error. */
 function shortResult(result: Element, limits: PeerLimits): Element | undefined {
   const card = childIn(result, 'vCard', NS.vcardTemp);
   const part = card === undefined ? shortPage(result, limits) : shortened(result, limits, [result, card]);

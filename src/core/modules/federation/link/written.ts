@@ -8,10 +8,11 @@ import { SAFE_BYTES, fits, isLonger } from './peer-limits.ts';
 import type { PeerLimits } from './peer-limits.ts';
 import { substituteFor } from './substitute.ts';
 
-/** What is tried for a stanza that a server has refused although it was within its limits. */
+/** The limits for the substitute of a stanza that a server has refused although it was within that server's limits. */
 const modest: PeerLimits = { bytes: SAFE_BYTES, depth: 8, attributes: 16, elements: 1_000 };
 
-/** The text of a stanza, and its record with what the text is; undefined if the other server can read nothing of it. */
+/** The XML to write for a stanza, and its record, updated with `substitute` and `isLarge`. Undefined if the other
+ *  server can read neither the stanza nor a substitute. */
 export function writtenFor(
   outbound: OutboundStanza,
   limits: PeerLimits,
@@ -26,16 +27,17 @@ export function writtenFor(
     : substituteFor(stanza, isRefused ? { ...modest, bytes: Math.min(modest.bytes, limits.bytes) } : limits);
   const xml = substitute === undefined ? whole : serialize(substitute);
   if (!isWhole && xml === whole) return undefined;
-  // A sibling states its limits, and its queue would have no bound while suspects travel alone.
+  // No stanza for a sibling counts as large. A sibling's limits are known, and its queue has no bound, so it would keep
+  // growing while large stanzas are sent one at a time.
   const isLarge = !isToSibling && isLonger(xml, SAFE_BYTES);
   const isUsual = isWhole && !isLarge && losses === undefined;
   return { outbound: isUsual ? outbound : { ...outbound, substitute, isLarge }, xml };
 }
 
-/** Returns a stanza for which {@link writtenFor} has no text. */
+/** Bounces a stanza for which {@link writtenFor} has no XML. */
 export function refuseUnreadable(kernel: Kernel, outbound: OutboundStanza, { bytes, depth }: PeerLimits): void {
   const unreadable = outbound.isRefused ? 'refused' : { bytes, depth };
   const reason = { code: 'server-denied', domain: outbound.to.domain, unreadable } as const;
-  // A goodbye is kept for a later stream, whose server may read it.
+  // `isRefused` is cleared because unavailable presence is kept for a later stream, on which the server may read it.
   refuse(kernel, { ...outbound, isRefused: false }, 'policy-violation', reason);
 }

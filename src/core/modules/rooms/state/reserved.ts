@@ -1,5 +1,5 @@
-/** What clients show as the room's word, and the room therefore removes from its occupants' presence and messages.
- *  Spec: XEP-0045 §17.3, XEP-0359 §5, XEP-0421 §4, XEP-0425 §5. @module */
+/** The elements that clients trust as coming from the room, and that the room therefore removes from its occupants'
+ *  presence and messages. Spec: XEP-0045 §17.3, XEP-0359 §5, XEP-0421 §4, XEP-0425 §5. @module */
 import type { Element } from 'ltx';
 import type { BareJid } from '../../../../../machines/vocabulary.ts';
 import { parseJid } from '../../../stanzas/jid.ts';
@@ -15,7 +15,7 @@ const reservedNamespaces: ReadonlySet<string> = new Set([
   'urn:xmpp:hats:0',
   // The hats of Prosody, which Converse.js shows too.
   'xmpp:prosody.im/protocol/hats:1',
-  // A channel names the nick and the real address of an author in this.
+  // A MIX channel states the nick and the real address of an author in this namespace.
   'urn:xmpp:mix:core:1',
   // A room's notices of activity and of mentions.
   'urn:xmpp:rai:0',

@@ -126,7 +126,7 @@ function keepRole(room: Room, user: BareJid, role: Role): void {
   noteChange(room);
 }
 
-/** Takes a stored subscription back. Its user may have lost the right since it was stored. */
+/** Restores a stored subscription. Its user may have lost the right to it since it was stored. */
 export function restoreSubscriber(room: Room, user: BareJid, subscription: Subscription): void {
   const event = { type: 'subscription.requested', admitted: mayStay(room, user) } as const;
   const { state } = stepSubscriber(stepSubscriber.initial, event);

@@ -20,9 +20,10 @@ import { isSubjectChange } from '../state/subject.ts';
 import { fillHistory, numberOf } from './archive.ts';
 import { ownCopiesOf } from './own-copies.ts';
 
-/** An archive has no index of authors, and a nick may change. So many entries before and after a message are searched
- *  for its other versions, a page at a time; beyond them, one page of those with its nick. A message
- *  that its author names by her own id is searched among so many of the latest, and so many more of her nick. */
+/** How many archive entries before and after a message are searched for its other versions, since an archive has no
+ *  index of authors, and a nick may change. Beyond them, one page of the entries with the message's nick is searched. A
+ *  message that its author names by her own id is looked for in this many of the latest entries, and then in this many
+ *  more with her nick. */
 const NEIGHBOURS = 5_000;
 const PAGE = 250;
 

@@ -25,8 +25,8 @@ export function receiveUnavailable(room: Room, received: Received): readonly Sen
   return leave(room, received, (last) => ({ type: 'session.left', last }), isShort ? { content: contentOf(stanza) } : {});
 }
 
-/** The conditions by which what is sent to somebody comes back (XEP-0045 §18.1.2). `jid-malformed` is none of them: it
- *  is about the nick of another occupant, which the recipient's server can't read. */
+/** The error conditions that show that an occupant can't be reached (XEP-0045 §18.1.2). `jid-malformed` is not among
+ *  them: it is about the nick of another occupant, which the recipient's server can't read. */
 const undelivered: ReadonlySet<string> = new Set([
   'gone',
   'item-not-found',

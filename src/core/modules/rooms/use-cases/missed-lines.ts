@@ -1,6 +1,6 @@
-/** Tells the author of a line that it could not be passed on to a guest who stays in the room. An error would make her
- *  client offer to send again what all others have read, so the room writes her a notice. Spec: DESIGN D30. Not here:
- *  the errors that remove a guest (leave.ts). @module */
+/** Tells the author of a groupchat message (a line) that it has not reached a guest who stays in the room. The room
+ *  sends her a notice, since an error would make her client offer to resend what all others have read. Spec:
+ *  DESIGN D30. Not here: the errors that remove a guest (leave.ts). @module */
 import { Element } from 'ltx';
 import { hasWords } from '../../../messages/content.ts';
 import { NS } from '../../../xml/namespaces.ts';
@@ -8,7 +8,7 @@ import { occupantOf } from '../state/nick.ts';
 import { addressesOf, occupantAt } from '../state/room.ts';
 import type { Occupant, Received, Room, Sent } from '../state/room.ts';
 
-/** Why a line has come back from a link or from the server behind it, by the condition of the error. */
+/** By error condition, the words that say why a link, or the server behind it, has bounced a line. */
 const causes: ReadonlyMap<string, string> = new Map([
   ['policy-violation', "it is beyond the limits of that occupant's server"],
   ['resource-constraint', "too much waits for that occupant's server"],
@@ -23,7 +23,7 @@ export function noteLine(room: Room, author: Occupant, line: Element): void {
   if (hasWords(line)) room.lines.set(keyOf(author, line), true);
 }
 
-/** Takes an error that removes nobody. */
+/** Handles a bounce that doesn't remove its guest from the room, and notifies the author of the line. */
 export function reportMissedLine(room: Room, { stanza, from, to }: Received, condition: string): readonly Sent[] {
   const [guest, author, cause] = [occupantAt(room, from), occupantOf(room, to.resource), causes.get(condition)];
   if (guest === undefined || author === undefined || cause === undefined) return [];
