@@ -11,7 +11,8 @@ const read = (name: string): readonly string[] => readFileSync(join(folder, name
 /** Reads the decisions that are cited.
  *  @param numbers such as `D5` */
 export function designSections(numbers: Iterable<string>): SectionFile {
-  const decisions = read('design.md').map((line) => /^\| (D\d+) \| (.*?) \| (.*?) \|$/.exec(line)).filter((match) => match !== null);
+  const row = /^\| (D\d+) \| .*? \| (.*?) \| (.*?) \|$/;
+  const decisions = read('design.md').map((line) => row.exec(line)).filter((match) => match !== null);
   const cited = new Set(numbers);
   const sections = decisions.flatMap(([, number = '', text = '', tests = '']) => {
     if (!cited.has(number)) return [];

@@ -15,6 +15,6 @@ test('a numbered theorem comes with its name, and any other stays as it is', () 
 });
 
 test('each rule of the design has a name', () => {
-  const numbers = [...read('docs/explanation/design.md').matchAll(/^\| (D\d+) \|/gm)].map(([, number]) => number);
-  expect(Object.keys(ruleNames)).toEqual(numbers);
+  const rows = [...read('docs/explanation/design.md').matchAll(/^\| (D\d+) \| (.*?) \|/gm)];
+  expect(Object.entries(ruleNames)).toEqual(rows.map(([, number, name]) => [number, name]));
 });
