@@ -3,6 +3,7 @@
 import { CARBONS, copyKeyOf, hasCarbons } from '../../../machines/stanzas/carbons.ts';
 import type { CarbonKind } from '../../../machines/stanzas/carbons.ts';
 import { messageTypeOf } from '../../../machines/stanzas/content.ts';
+import { CopiedKeys } from '../../../machines/stanzas/copied-keys.ts';
 import type { XmlElement } from '../../../machines/stanzas/element.ts';
 import type { StoredStanza } from './api.ts';
 import { element, serialize, stanza } from './xml.ts';
@@ -39,8 +40,7 @@ export class RecentKeys {
 
 export class Carbons {
   readonly #user: string;
-  /** The messages that have had carbons, since their errors have them too. */
-  readonly #copied = new RecentKeys();
+  readonly #copied = new CopiedKeys();
 
   constructor(user: string) {
     this.#user = user;
