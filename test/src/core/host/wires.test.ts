@@ -1,5 +1,5 @@
 /** The real server needs each wire of machines/wires.ts: without it, somebody reads something else. Not here: a wire
- *  too many (test/properties/guarantees/guarantees.test.ts). @module */
+ *  too many (test/properties/guarantees/refutations.long.test.ts). @module */
 import type { Element } from 'ltx';
 import { expect, onTestFinished, test } from 'vitest';
 import { notificationWires, wires } from '../../../../machines/wires.ts';
