@@ -11,6 +11,8 @@ const isNamed = (file: string): boolean => process.argv.some((word) => basename(
 /** Under V8's defaults a worker spends a quarter of its time on optimizing and on collecting a small heap. */
 const compilerFlags = ['--invocation-count-for-turbofan=30000', '--no-flush-bytecode'];
 const heapFlags = ['--min-semi-space-size=64', '--initial-old-space-size=512', '--single-threaded-gc'];
+/** `createServer` sets these. A process that changed them midway could no longer use the cache of compiled code. */
+const serverFlags = ['--heap-growing-percent=100', '--no-allocation-site-pretenuring'];
 /** Node loads modules faster than Vite's runner, but only the runner can mock them. */
 const native = { experimental: { viteModuleRunner: false, nodeLoader: false } };
 
@@ -25,7 +27,7 @@ export default defineConfig(({ mode }) => {
     expect: { poll: { timeout: 25_000 } },
     // More than there are cores, since tests also wait.
     maxWorkers: availableParallelism() + 1,
-    execArgv: [...compilerFlags, ...heapFlags],
+    execArgv: [...compilerFlags, ...heapFlags, ...serverFlags],
     setupFiles: ['test/support/setup.ts'],
     env: {
       WAYSTATE_MODE: mode,

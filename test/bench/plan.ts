@@ -73,8 +73,8 @@ export const scenarios: readonly Scenario[] = [
     about: 'the highest pace of the realistic scenario at which 99 % of deliveries take under 100 ms for a minute',
     accounts: ({ size = PEOPLE }) => ({ user: size }),
     rows: [
-      { measure: 'capacity', unit: 'actions a second', goal: { ratio: 3, to: 'ejabberd', isLowest: true } },
-      { measure: 'capacity, memory', unit: 'MiB at that pace' },
+      { measure: 'capacity', unit: 'actions a second', goal: { ratio: 3.5, to: 'ejabberd', isLowest: true } },
+      { measure: 'capacity, memory', unit: 'MiB at that pace', ...ofEjabberd(0.5) },
       { measure: 'capacity, repeated', unit: 'deliveries, at any pace' },
     ],
     fresh: true,

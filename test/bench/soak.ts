@@ -67,7 +67,7 @@ await population.befriend(neighbours(names));
 await population.leave();
 
 const program = fileURLToPath(new URL('servers/asked.ts', import.meta.url));
-const server = spawnChild([process.execPath, '--expose-gc', '--max-semi-space-size=16', program, folder], {
+const server = spawnChild([process.execPath, '--expose-gc', program, folder], {
   stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
 });
 const { pid = 0 } = server;

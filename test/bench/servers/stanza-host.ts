@@ -12,6 +12,6 @@ export const stanzaHost: Recipe = {
   missing: () => undefined,
   prepare(directory, port, terms) {
     writeFileSync(join(directory, 'terms.json'), JSON.stringify(terms), { mode: 0o600 });
-    return { argv: [process.execPath, '--max-semi-space-size=16', MAIN, String(port), directory] };
+    return { argv: [process.execPath, MAIN, String(port), directory] };
   },
 };

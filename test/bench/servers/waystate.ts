@@ -25,9 +25,6 @@ export interface WaystateOptions {
   readonly root?: string;
 }
 
-/** How `serve` runs Node, given here so that it need not begin anew, which a profile would show. */
-const asStarted = ['--max-semi-space-size=16'];
-
 /** This repository's server. */
 export function waystate(options: WaystateOptions): Recipe {
   const { memory, profiles, flags = [], inspector = false, name = 'Waystate', root = ROOT, settings } = options;
@@ -48,7 +45,8 @@ export function waystate(options: WaystateOptions): Recipe {
         inspector: { enabled: inspector },
         ...settings,
       }));
-      const profiling = profiles === undefined ? [] : [...asStarted, '--cpu-prof', '--cpu-prof-interval=500', `--cpu-prof-dir=${profiles}`];
+      const profiling =
+        profiles === undefined ? [] : ['--cpu-prof', '--cpu-prof-interval=500', `--cpu-prof-dir=${profiles}`];
       // Does nothing where it is done; without it `serve` would run the sources.
       if (profiles === undefined) execFileSync(process.execPath, [join(scripts, 'build.ts')], { cwd: root });
       return { argv: [process.execPath, ...flags, ...profiling, main, 'serve', '--config', config] };

@@ -30,8 +30,7 @@ function reloadedAt(specifier: string, program: string, settings: object = {}) {
       return next(specifier, context);
     } });`,
   );
-  // With a size of its own the process doesn't begin anew, which it might do with the built code.
-  const env = { NODE_OPTIONS: `--max-semi-space-size=16 --require=${join(folder, 'hook.cjs')}` };
+  const env = { NODE_OPTIONS: `--require=${join(folder, 'hook.cjs')}` };
   const server = spawnServer(['--config', config], { program, cwd: root, env });
   onTestFinished(async () => void (await server.stop('SIGKILL')));
   return server;

@@ -6,19 +6,17 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { servingFor } from '../../../src/server/processes/built.ts';
-import { flags } from '../../../src/server/young-generation.ts';
 
 /** The command's file in this checkout. */
 export const main = join(import.meta.dirname, '../../../src/cli/main.ts');
 
 let serving: string | undefined;
 
-/** The command that `waystate serve` replaces itself with. To find that out takes a quarter of a start, so this process
- *  does it once for all its servers.
+/** The command of a server: the built one if that is of the sources. To find that out takes a quarter of a start, so
+ *  this process does it once for all its servers.
  *  @param program the command's file; any other than {@link main} is started as it is */
 export function serveCommand(program = main): readonly string[] {
-  const words = program === main ? [...flags, (serving ??= servingFor(main))] : [program];
-  return [process.execPath, ...words, 'serve'];
+  return [process.execPath, program === main ? (serving ??= servingFor(main)) : program, 'serve'];
 }
 
 /** A line of the log. */

@@ -203,8 +203,7 @@ test.each(['package', 'sources'])('plugins of the %s run in order, and keep no s
       export const filter = ${appending('first')};`,
     'second.cjs': `module.exports = { filter: ${appending('second')} };`,
   };
-  // With a size of its own, the process doesn't begin anew with a build.
-  const sources = { program: `${main}/../main.ts`, env: { NODE_OPTIONS: '--max-semi-space-size=16' } };
+  const sources = { program: `${main}/../main.ts` };
   const { online, stop } = serve(files, {}, kind === 'sources' ? sources : {});
   const client = await online('juliet');
   expect(String(await client.ask('<iq type="get" id="x"><x xmlns="x"/></iq>'))).toContain('<gone');
