@@ -14,7 +14,8 @@ export type SessionEvent =
   | { readonly type: 'stream.lost' }
   /** Another login has taken the same address. Its stream has bound the same full JID. */
   | { readonly type: 'resource.replaced' }
-  /** The client acknowledges what it gets from now on. It comes before `resumption.enabled`. */
+  /** The client acknowledges what it gets from now on. A host must send this, before `resumption.enabled`: only then
+   *  does the end of the session give back what the client has not received. */
   | { readonly type: 'acks.enabled' }
   /** The client may come back after a lost connection. */
   | { readonly type: 'resumption.enabled' }

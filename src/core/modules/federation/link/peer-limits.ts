@@ -31,7 +31,8 @@ const MOST_PREFIXES = 62;
 const numberIn = (text = ''): number | undefined => (/^[1-9]\d*$/.test(text.trim()) ? Number(text) : undefined);
 
 /** The limits that another server has announced, or the assumed ones. The assumed depth and attributes are at least our
- *  own limits, since an operator who has raised those wants such stanzas forwarded too.
+ *  own limits, since an operator who has raised those wants such stanzas forwarded too. A link learns no limit from
+ *  a stanza that has ended a stream, because one user could then lower the limit for all.
  *  @param announcement the server's `<stream:features/>` or `<bidi/>`
  *  @param isProved whether the announcement came after authentication */
 export function peerLimitsIn(announcement: Element | undefined, config: CoreConfig, isProved = false): PeerLimits {
