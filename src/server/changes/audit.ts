@@ -38,6 +38,7 @@ export class AuditTrail {
   readonly #ofPrograms: ServerList;
   readonly #writes = new Set<Promise<void>>();
   readonly #log: Log;
+  #last: { readonly list: ServerList; readonly at: number } | undefined;
 
   /** Stores what a core reports. The runtime logs it. */
   readonly observer: Observer = { onAudit: (entry) => void (isAbuseReport(entry) || this.#store(recordOf(entry))) };
@@ -71,13 +72,22 @@ export class AuditTrail {
     }));
   }
 
+  /** The lists are merged by time, so a record must be later than the last one of another list. A clock that was set
+   *  back by more than a second is followed. */
+  #timeFor(list: ServerList): number {
+    const [now, last] = [Date.now(), this.#last];
+    const earliest = last === undefined || last.at > now + 1_000 ? now : last.at + (list === last.list ? 0 : 1);
+    this.#last = { list, at: Math.max(now, earliest) };
+    return this.#last.at;
+  }
+
   /** The change is made by now, so it doesn't fail with this write. */
   #store(record: AuditRecord, isOfProgram = false): void {
     const xml = serialize(new Element('record', { xmlns: auditNode }).t(JSON.stringify(record)));
     const isOfComponent = record.action.startsWith('privileged-');
     const list = isOfComponent ? this.#ofComponents : isOfProgram ? this.#ofPrograms : this.#records;
     const write = list
-      .write({ id: randomUUID(), at: Date.now(), xml })
+      .write({ id: randomUUID(), at: this.#timeFor(list), xml })
       .catch((error: unknown) => this.#log.warn({ err: error }, 'an audit record is only in the log'))
       .finally(() => this.#writes.delete(write));
     this.#writes.add(write);

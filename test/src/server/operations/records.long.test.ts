@@ -1,5 +1,5 @@
 /** What an administrator finds again after a restart: audit records, password links and waiting messages. @module */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { addAccount, setDisabled } from '../../../../src/cli/commands/account.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { moveDomain } from '../../../../src/stores/sqlite/move.ts';
@@ -12,11 +12,15 @@ import { performOn } from './live-server.ts';
 test('audit records say what has changed, and outlast a restart and a change of the domain', async () => {
   const data = temporaryFolder();
   const { server, prince } = await administered({ data });
+  // Records of one millisecond keep their order too.
+  const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.now());
+  onTestFinished(() => clock.mockRestore());
   await server.rooms.create('hall');
   const form = submitted({ 'muc#roomconfig_publicroom': '0', 'muc#roomconfig_roomsecret': 'mask' }, NS.mucRoomConfig);
   const ban = '<item jid="verona.test" affiliation="outcast"/>';
   for (const query of [`<query xmlns="${NS.mucOwner}">${form}</query>`, `<query xmlns="${NS.mucAdmin}">${ban}</query>`])
     await prince.ask(`<iq id="room" type="set" to="hall@rooms.localhost">${query}</iq>`);
+  clock.mockRestore();
   await server.stop();
   await setDisabled(contextOf(data), 'prince@localhost', true);
   await addAccount(contextOf(data, 'secret'), 'paris@new.localhost', { passwordStdin: true });
