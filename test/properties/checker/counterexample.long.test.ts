@@ -11,6 +11,7 @@ import { negativeControls } from '../../../properties/checker/variants.ts';
 import { checks } from '../../../properties/checker/checks.ts';
 import { listOf } from '../../../properties/mutants/list.ts';
 import type { MutantList } from '../../../properties/mutants/list.ts';
+import { withoutRuleLabels } from '../../../src/machine-formats/citations.ts';
 import { mutantNamed, mutantNamesOf } from '../../../properties/mutants/operators.ts';
 import type { Summary, Verdict } from '../../../properties/mutants/run.ts';
 import { replayers } from '../../../properties/commands/replay.ts';
@@ -80,7 +81,9 @@ describe('counterexamples', () => {
     const trace = counterexampleOf(refuted);
     expect(trace.steps).toHaveLength(steps);
     expect(trace.steps.at(-1)?.broken).toContain(refuted.statement);
-    expect(trace.header).toMatchObject({ theorem: { name: refuted.statement, statement: checks.find(({ name }) => name === refuted.check)?.statements[refuted.statement] }, replay: { mutant: refuted.mutant } });
+    const stated = checks.find(({ name }) => name === refuted.check)!.statements[refuted.statement]!;
+    const theorem = { name: refuted.statement, statement: withoutRuleLabels(stated) };
+    expect(trace.header).toMatchObject({ theorem, replay: { mutant: refuted.mutant } });
     expect(trace.header.fault).toContain(refuted.mutant);
     expect(replayed(trace)).toEqual(JSON.parse(JSON.stringify(trace.steps)));
   });

@@ -20,7 +20,15 @@ beforeAll(async () => {
   const config = project.write('waystate.json', JSON.stringify({ rooms: { domain: 'säle.localhost' } }));
   const program = join(installed, 'dist/src/cli/main.js');
   if (hasPrivateHome) home = newHomeFolder();
-  const env = { TMPDIR: project.folder, CACHE_DIRECTORY: home, NODE_COMPILE_CACHE: '' };
+  const hook = project.write(
+    'hook.cjs',
+    `require('node:module').registerHooks({ resolve(specifier, context, next) {
+      const found = next(specifier, context);
+      process.getBuiltinModule('fs').appendFileSync(__dirname + '/loaded.txt', found.url + '\\n');
+      return found;
+    } });`,
+  );
+  const env = { TMPDIR: project.folder, CACHE_DIRECTORY: home, NODE_COMPILE_CACHE: '', NODE_OPTIONS: `-r ${hook}` };
   server = spawnServer(['--config', config, '--data', join(project.folder, 'data'), ...ports], { program, env });
   await server.addresses;
   // Only the banner has the inspector's address, and it comes through another pipe than the log.
@@ -35,11 +43,12 @@ afterAll(async () => {
   if (hasPrivateHome) rmSync(home, { recursive: true });
 });
 
-test.runIf(process.platform === 'linux')('the process has begun anew with the bundle', () => {
-  expect(readFileSync(`/proc/${server.pid}/cmdline`, 'utf8')).toContain('/dist/serve/main.js\0serve\0');
+test('the command serves from that bundle, and not from the one of the entry points', () => {
+  const folders = readFileSync(join(project.folder, 'loaded.txt'), 'utf8').match(/(?<=\/dist\/)(serve|bundle)(?=\/)/g);
+  expect(new Set(folders)).toEqual(new Set(['serve']));
 });
 
-test('it loads under 10 KB before it sets the flags of V8, and the server only behind the commands', () => {
+test('it loads under 10 KB before it uses the cache of compiled code, and the server only behind the commands', () => {
   const folder = join(project.folder, 'node_modules/waystate/dist/serve');
   const codeOf = (file: string): string => {
     const code = readFileSync(join(folder, file), 'utf8');
@@ -49,7 +58,7 @@ test('it loads under 10 KB before it sets the flags of V8, and the server only b
     ].join('');
   };
   const beginning = codeOf('main.js');
-  expect(beginning).toContain('function resetFlags(');
+  expect(beginning).toContain('function useCompileCache(');
   expect(beginning.length).toBeLessThan(10_000);
   const commands = codeOf(/import\("(\.\/program.*)"\)/.exec(beginning)?.[1] ?? '');
   expect([commands.includes('function serveConfig('), commands.includes('function createCore(')]).toEqual([
