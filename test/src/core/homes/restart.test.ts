@@ -462,3 +462,28 @@ describe('goodbyes', () => {
     expect(goodbyes()).toEqual([]);
   });
 });
+
+test.each([
+  ['their hashes', '$&'],
+  ['the keys themselves, as release 0.10.0 has', '"copied":[["sent romeo@localhost m",true]]'],
+])('an error has carbons after a restart, if the messages that had any were saved with %s', async (_, saved) => {
+  const enable = '<enable xmlns="urn:xmpp:sm:3" resume="true"/>';
+  const laptop = await world.connect('juliet', 'laptop');
+  await send(laptop, `${enable}<iq type="set" id="c"><enable xmlns="urn:xmpp:carbons:2"/></iq>`);
+  const previd = /<enabled [^>]*id="([^"]*)"/.exec(written().join(''))?.[1] ?? '';
+  await logIn('juliet', `${enable}<message id="m" to="romeo@localhost" type="chat"><body>m</body></message>`);
+  await order('server.stopping');
+  await order('server.stopped');
+  const notes = (await store.perform({ op: 'note.list', shard: 0 } as never)) as unknown as readonly Note[];
+  const note = notes.find(({ owner, key }) => owner === 'juliet@localhost' && key === HANDOFF_KEY)!;
+  const hashes = /"copied":\[-?\d+\]/;
+  expect(note.text).toMatch(hashes);
+  await store.perform({ op: 'note.write', shard: 0, ...note, text: note.text.replace(hashes, saved) } as never);
+  await start(2);
+  const errorOf = (id: string) =>
+    `<message id="${id}" to="juliet@localhost/phone" type="error"><error type="cancel"/></message>`;
+  await logIn('romeo', errorOf('other') + errorOf('m'));
+  await send(await world.logIn('juliet'), `<resume xmlns="urn:xmpp:sm:3" h="0" previd="${previd}"/>`);
+  const carbons = written().flatMap((xml) => /<(sent|received) .*? id="(\w+)"/.exec(xml)?.slice(1).join(' ') ?? []);
+  expect(carbons).toEqual(['sent m', 'received m']);
+});
