@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Requirement } from '../../src/inspector/data/requirement.ts';
+import { withoutRuleLabels } from '../../src/machine-formats/citations.ts';
 import { requirementsPage } from './requirements/page.ts';
 import { readClaims, traceOf, type Statement } from './requirements/trace.ts';
 
@@ -17,9 +18,10 @@ export const requirements = (): readonly Requirement[] => traceOf(readStatements
 
 /** The files that follow from the statements and the claims, by their paths. */
 export function pages(all: readonly Requirement[]): ReadonlyMap<string, string> {
+  const data = withoutRuleLabels(lines(all));
   return new Map([
-    [join(import.meta.dirname, '..', 'reference', 'requirements.md'), requirementsPage(all)],
-    [join(import.meta.dirname, '..', '..', 'src', 'inspector', 'page', 'requirements.json'), lines(all)],
+    [join(import.meta.dirname, '..', 'reference', 'requirements.md'), withoutRuleLabels(requirementsPage(all))],
+    [join(import.meta.dirname, '..', '..', 'src', 'inspector', 'page', 'requirements.json'), data],
   ]);
 }
 
