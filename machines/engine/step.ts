@@ -38,6 +38,7 @@ export interface CancelTimer {
   readonly params: { readonly timer: TimerEvent['type'] };
 }
 
+/** The named actions of a machine, with their parameters. */
 type ActionOf<M> = M extends StateMachine<
   infer _Context, infer _Event, infer _Children, infer _Actor, infer Action, infer _Guard, infer _Delay,
   infer _Value, infer _Tag, infer _Input, infer _Output, infer _Emitted, infer _Meta, infer _Schema

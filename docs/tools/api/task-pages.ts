@@ -5,21 +5,26 @@ import type { CommentDisplayPart, DeclarationReflection, ProjectReflection, Refl
 import { taskOf, tasks, uses } from './tasks.ts';
 import type { Task } from './tasks.ts';
 import { link, sentenceOf, text } from './text.ts';
+import { membersOfEntries } from './unexported.ts';
 
 /** Groups all exports by task.
  *  @throws Error when an export has no task, or a task names an export or a path that has none */
-export function groupByTask(project: ProjectReflection): void {
+export function groupByTask(project: ProjectReflection, exported: ReadonlySet<Reflection>): void {
   const entries = project.children ?? [];
   const all = Object.values(tasks).flat();
-  const exports = entries.flatMap(({ children = [] }) => children).filter((each) => !each.isReference());
+  const exports = membersOfEntries(project).filter((each) => exported.has(each) && !each.isReference());
   const files = exports.map(fileOf);
-  const idle = all.flatMap(({ paths }) => paths).find((path) => !files.some((file) => file.startsWith(path)));
-  if (idle !== undefined) throw new Error(`${idle} declares no export. Remove it from docs/tools/api/tasks.ts.`);
+  const idle = all.flatMap(({ paths }) => paths).filter((path) => !files.some((file) => file.startsWith(path)));
+  if (idle.length > 0) throw new Error(`Remove what declares no export from docs/tools/api/tasks.ts: ${idle.join()}`);
 
   for (const entry of entries) {
-    entry.groups = all
-      .map((task) => groupOf(task.title, entry, membersOf(task, entry.children ?? [])))
-      .filter(({ children }) => children.length > 0);
+    const { own = [], others = [] } = Object.groupBy(entry.children ?? [], (each) =>
+      exported.has(each) ? 'own' : 'others',
+    );
+    entry.groups = [
+      ...all.map((task) => groupOf(task.title, entry, membersOf(task, own))),
+      groupOf('Types without an export', entry, others),
+    ].filter(({ children }) => children.length > 0);
   }
   const pageOf = (task: Task): DocumentReflection => {
     const page = new DocumentReflection(task.title, project, contentOf(task, membersOf(task, exports)), {

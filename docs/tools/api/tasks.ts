@@ -96,16 +96,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       about: 'An observer hears of each transition and the fate of each message, and a trace keeps them in a file.',
       guide: 'reference/trace.md',
       first: ['Observer', 'recorded'],
-      paths: [
-        'src/core/watching/',
-        'src/core/traces/',
-        'src/core/state/',
-        'src/core/modules/federation/',
-        'src/core/kernel/observer.ts',
-        'src/core/kernel/reason.ts',
-        'src/core/kernel/wait.ts',
-        'src/core/kernel/link-cause.ts',
-      ],
+      paths: ['src/core/watching/', 'src/core/traces/', 'src/core/state/', 'src/core/kernel/observer.ts'],
     },
   ],
   Test: [
@@ -120,7 +111,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       title: 'Check a property',
       about: 'A theorem is checked on random histories, and a machine in all its states.',
       guide: 'guides/write-a-property.md',
-      first: ['check', 'theorems', 'explore'],
+      first: ['check', 'theorems'],
       paths: ['properties/'],
     },
     {
@@ -151,7 +142,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       about: 'The configuration has types, defaults and errors with a code.',
       guide: 'reference/config.md',
       first: ['ServerSettings', 'loadConfig'],
-      paths: ['src/config/', 'src/core/config/config.ts', 'src/core/config/services.ts'],
+      paths: ['src/config/', 'src/core/config/config.ts'],
     },
     {
       title: 'Write an extension',
@@ -172,7 +163,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
       about: "An authenticator checks logins against the store, or against your program's users.",
       guide: 'guides/embed-server.md#authenticate-your-users',
       first: ['passwordAuthenticator'],
-      paths: ['src/runtime/sasl/', 'src/runtime/logins/', 'src/runtime/authenticator.ts'],
+      paths: ['src/runtime/sasl/', 'src/runtime/authenticator.ts'],
     },
     {
       title: 'Handle addresses and XML',

@@ -10,6 +10,7 @@ export const MODELS = ['open', 'presence', 'roster', 'whitelist'] as const;
 /** The group whose members may read a node of the model `roster`. */
 export const GROUP = 'friends';
 
+/** What a client does at the nodes of publish-subscribe. */
 export type DeedAtNodes =
   /** Is available, and announces of which nodes it wants to hear (XEP-0115). */
   | { readonly do: 'interested'; readonly nodes: readonly string[]; readonly priority: number }

@@ -1,5 +1,6 @@
 /** The deeds that only the histories about presence have (presence-histories.ts). @module */
 
+/** What a client or the operator does that changes who sees whom. */
 export type DeedOfPresence =
   /** Sends a probe, a presence error, or a request for the last activity (XEP-0012). */
   | { readonly do: 'probe' | 'reject' | 'last'; readonly to: string }

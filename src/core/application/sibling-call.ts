@@ -30,6 +30,7 @@ export interface SiblingSteps {
   check: { request: object; reply: boolean };
 }
 
+/** The request of one step, with the step's name. */
 export type SiblingStep<S extends keyof SiblingSteps = keyof SiblingSteps> = {
   [K in S]: { readonly step: K } & SiblingSteps[K]['request'];
 }[S];

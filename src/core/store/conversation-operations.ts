@@ -43,6 +43,7 @@ export interface ConversationRow {
   readonly state: 'current' | 'stale' | 'gone';
 }
 
+/** A page of an account's saved conversations, and those that have changed since. */
 export interface ConversationPage {
   /** No list was saved with these `terms`, so all conversations are due. */
   readonly isFirst: boolean;
@@ -86,7 +87,7 @@ export interface ConversationOperations {
     };
     reply: boolean;
   };
-  /** The first `limit` rows behind the key `after`, in an order of the store's own; and {@link missedDocument}. */
+  /** The first `limit` rows behind the key `after`, in an order of the store's own; and `missedDocument`. */
   'missed.read': {
     request: { readonly account: BareJid; readonly after?: string; readonly limit: number };
     reply: { readonly rows: readonly (readonly [key: string, state: string])[]; readonly document: string | null };

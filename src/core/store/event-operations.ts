@@ -9,7 +9,7 @@ export interface EventRow {
   readonly number: number;
   /** The time of its first event, in milliseconds since the epoch. */
   readonly at: number;
-  /** One {@link eventLine} for each event. */
+  /** One `eventLine` for each event. */
   readonly lines: string;
 }
 

@@ -9,7 +9,7 @@ export interface SharedText {
   readonly room: BareJid;
   /** What tells it from the room's other events. */
   readonly name: string;
-  /** Its first two `to` are empty; see {@link addressed}. */
+  /** Its first two `to` are empty; see `addressed`. */
   readonly xml: string;
 }
 

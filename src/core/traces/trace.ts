@@ -106,7 +106,7 @@ function refuseNonFinite(key: string, value: unknown): unknown {
 }
 
 /** Writes a whole trace.
- *  @throws TraceError as {@link encodeLine} does
+ *  @throws TraceError as `encodeLine` does
  *  @example
  *  const config = { domain: 'capulet.lit', ...defaultConfig } as const;
  *  const header = sessionHeader({ config: config, features: standardFeatures, keepBodies: false });

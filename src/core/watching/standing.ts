@@ -17,7 +17,7 @@ export interface Standing {
   readonly states: Readonly<Record<string, unknown>>;
   /** When the stream was opened, in milliseconds since the epoch, where that is known. */
   readonly openedAt?: number;
-  /** See {@link priorityOf}; left out where it is 0. */
+  /** See `priorityOf`; left out where it is 0. */
   readonly priority?: number;
 }
 

@@ -45,6 +45,7 @@ const arrangements: Readonly<Partial<Record<string, readonly string[]>>> = {
   shutdown: ['serving stopping', '. stopped', 'moving'],
 };
 
+/** The place of a state in a diagram's grid. */
 export interface Cell {
   readonly row: number;
   readonly column: number;

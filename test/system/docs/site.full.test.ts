@@ -158,7 +158,7 @@ describe('site: search', () => {
     ['schema version', ['guides/backup.html#upgrade']],
     ['crash', ['explanation/failure-model.html#restarts-and-crashes']],
     ['4.5.4', ['reference/requirements.html#454-client-processing-of-unavailable-presence']],
-    ['Node versions', ['reference/embedding.html#what-runs-where']],
+    ['Node versions', ['reference/embedding.html#versions-of-node-and-other-runtimes']],
     ['custom store', ['guides/store.html']],
     ['parse jid', ['reference/api/functions/waystate_core.parseJid.html']],
   ])('%s: %j among the first three', (typed, wanted) => {
@@ -188,7 +188,7 @@ describe.runIf(isInstalled)(isInstalled ? 'site: in a browser' : 'site: in a bro
     await page.locator('.diagram [data-state="draining"]').first().waitFor();
     await page.getByRole('link', { name: 'Traces' }).click();
     await page.getByRole('link', { name: 'the route is removed' }).click();
-    await page.getByRole('img', { name: 'route: open' }).waitFor();
+    await page.getByRole('img', { name: 'route: closed' }).waitFor();
     expect(complaints).toEqual([]);
   });
 
