@@ -120,4 +120,4 @@ export function change(file: string, by: (text: string) => string): void {
   writeFileSync(file, by(readFileSync(file, 'utf8')));
 }
 
-if (process.argv[1] === import.meta.filename) await build(process.argv[2]);
+if (process.argv[1] === import.meta.filename) await build();

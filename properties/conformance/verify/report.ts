@@ -1,6 +1,6 @@
 /** The report of a check, for people and for CI. Not here: how it is found (campaign.ts). @module */
 import { escapeXML } from 'ltx';
-import { standardsIn, withStandards } from '../../support/citations.ts';
+import { standardsIn, withStandards } from '../../../src/machine-formats/citations.ts';
 import { dialogueOf } from '../../random/arbitrary/history.ts';
 import { ending } from '../server/play.ts';
 import { choicesInWords } from '../server/profile.ts';

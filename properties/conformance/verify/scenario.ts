@@ -3,7 +3,7 @@
  *  differs. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { withStandards } from '../../support/citations.ts';
+import { withStandards } from '../../../src/machine-formats/citations.ts';
 import type { History } from '../../random/arbitrary/history.ts';
 import { turnsOf, withClosing } from '../../random/arbitrary/turns.ts';
 import { withoutBursts } from '../server/burst.ts';

@@ -95,7 +95,8 @@ function built(): string {
   }
   let fault = 'the build broke off';
   try {
-    execFileSync(process.execPath, [join(import.meta.dirname, '../../../src/build/build.ts'), dist]);
+    const script = JSON.stringify(new URL('../../../src/build/build.ts', import.meta.url).href);
+    execFileSync(process.execPath, ['--eval', `import(${script}).then(({ build }) => build(process.argv[1]))`, dist]);
     fault = '';
   } finally {
     writeFileSync(ended, fault);
