@@ -104,6 +104,9 @@ test('the waiting event of an unarchived message loses its text too', async () =
   const romeo = await online('romeo');
   for (const id of ['a', 'b']) await say(romeo, juliet, `<body>${id}</body>${unarchived}`, id);
   await call('messages.erase', insult);
+  // A request that was under way still has the text, so the receiver refuses until the repetition has come.
+  const attempted = () => receiver.requests.flatMap(({ events }) => events.map(({ data }) => data));
+  await eventually(attempted).toContainEqual(expect.objectContaining({ id: 'a', isErased: true }));
   receiver.misbehave = undefined;
   await eventually(() => receiver.dataOf('message.sent')).toHaveLength(3);
   expect(receiver.dataOf('message.sent').flatMap(({ body }) => body ?? [])).toEqual(['b']);
