@@ -23,7 +23,7 @@ export type AcknowledgedEvent =
   /** Whoever has the stream wants to know whether the other end is there. */
   | { readonly type: 'ack.wanted' }
   | { readonly type: 'stream.lost' }
-  /** Another stream has taken the place of the lost one; `h` was compared before (see `isWithin`). */
+  /** Another stream has taken the place of the lost one; the host has checked `h` against what was sent. */
   | { readonly type: 'stream.resumed'; readonly h: number }
   /** Nobody will acknowledge anything any more. */
   | { readonly type: 'queue.released' }

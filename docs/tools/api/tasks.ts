@@ -109,7 +109,7 @@ export const tasks: Readonly<Record<string, readonly Task[]>> = {
     },
     {
       title: 'Check a property',
-      about: 'A theorem is checked on random histories, and a machine in all its states.',
+      about: 'A theorem is checked on random histories.',
       guide: 'guides/write-a-property.md',
       first: ['check', 'theorems'],
       paths: ['properties/'],

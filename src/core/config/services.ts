@@ -5,7 +5,7 @@
 export interface RoomsConfig {
   /** The domainpart of the rooms, prepared and enforced; another than the accounts'. */
   readonly domain: string;
-  /** Limits that are not given are those of `defaultRoomLimits`. */
+  /** A limit that is left out has the default of its key in docs/reference/config.md. */
   readonly limits?: Partial<RoomLimits>;
   /** Milliseconds after which a new room that nobody has configured is open to others, as it is; 300,000 unless given
    *  (XEP-0045 §10.1.1). */
@@ -112,7 +112,7 @@ export interface PubsubConfig {
   /** The domainpart of a service where accounts of this server make nodes for everybody (XEP-0060), prepared and
    *  enforced; another than the accounts'. None without it. */
   readonly domain?: string;
-  /** Limits that are not given are those of `defaultPubsubLimits`. */
+  /** Unless given, `nodes` and `people` are 500, `items` 1,000, and `itemCharacters` 131,072. */
   readonly limits?: Partial<PubsubLimits>;
   /** With false, the three places of bookmarks are not kept the same (XEP-0402 §5.3, XEP-0411). */
   readonly convertsBookmarks?: boolean;

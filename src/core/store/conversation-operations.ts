@@ -87,7 +87,8 @@ export interface ConversationOperations {
     };
     reply: boolean;
   };
-  /** The first `limit` rows behind the key `after`, in an order of the store's own; and `missedDocument`. */
+  /** The first `limit` rows behind the key `after`, in an order of the store's own; and the account's document with
+   *  the space `urn:waystate:missed:0` and the empty key. */
   'missed.read': {
     request: { readonly account: BareJid; readonly after?: string; readonly limit: number };
     reply: { readonly rows: readonly (readonly [key: string, state: string])[]; readonly document: string | null };

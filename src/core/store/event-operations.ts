@@ -9,7 +9,7 @@ export interface EventRow {
   readonly number: number;
   /** The time of its first event, in milliseconds since the epoch. */
   readonly at: number;
-  /** One `eventLine` for each event. */
+  /** One line for each event: its owner, its number in the archive and its JSON, with tabs between them. */
   readonly lines: string;
 }
 

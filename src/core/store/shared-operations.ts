@@ -9,7 +9,7 @@ export interface SharedText {
   readonly room: BareJid;
   /** What tells it from the room's other events. */
   readonly name: string;
-  /** Its first two `to` are empty; see `addressed`. */
+  /** The first two `to` attributes are empty, and get the recipient's bare JID when the text is read. */
   readonly xml: string;
 }
 

@@ -106,7 +106,7 @@ function refuseNonFinite(key: string, value: unknown): unknown {
 }
 
 /** Writes a whole trace.
- *  @throws TraceError as `encodeLine` does
+ *  @throws TraceError for Infinity or NaN, which JSON can't hold
  *  @example
  *  const config = { domain: 'capulet.lit', ...defaultConfig } as const;
  *  const header = sessionHeader({ config: config, features: standardFeatures, keepBodies: false });

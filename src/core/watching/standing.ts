@@ -17,7 +17,7 @@ export interface Standing {
   readonly states: Readonly<Record<string, unknown>>;
   /** When the stream was opened, in milliseconds since the epoch, where that is known. */
   readonly openedAt?: number;
-  /** See `priorityOf`; left out where it is 0. */
+  /** The priority of the session's presence, or the negative one by which it has opted out; left out if it is 0. */
   readonly priority?: number;
 }
 
