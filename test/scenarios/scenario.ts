@@ -98,6 +98,10 @@ async function runLine({ words, xml }: Line, world: World, clients: Map<string, 
     case 'is cut off':
       tell(`${who} is cut off`);
       return client.drop();
+    case 'falls silent':
+      tell(`${who} falls silent`);
+      clients.set(who, { ...client, send: refuseSilent, next: refuseSilent, close: refuseSilent });
+      return client.fallSilent();
     default:
       throw new Error('nobody knows what this means');
   }
@@ -123,6 +127,10 @@ async function fault(words: string, { controls }: World): Promise<boolean> {
   else if (name !== undefined) await controls.remove(name);
   else controls.stop();
   return true;
+}
+
+function refuseSilent(): never {
+  throw new Error('but its line is silent');
 }
 
 function clientOf(clients: ReadonlyMap<string, Client>, name: string): Client {

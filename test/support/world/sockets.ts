@@ -88,4 +88,6 @@ export const clientAt = (connection: Connection, jid: string): Client => ({
   next: () => connection.next(),
   close: () => connection.send('</stream:stream>'),
   drop: () => connection.drop(),
+  // Node would answer the server's FIN with its own.
+  fallSilent: () => void (connection.socket.allowHalfOpen = true),
 });

@@ -18,6 +18,8 @@ export interface Client {
   close(): void;
   /** Cuts the connection. */
   drop(): void;
+  /** Lets the line die unnoticed: the server's writes still succeed, and nothing answers them, not even a FIN. */
+  fallSilent(): void;
 }
 
 /** One of two servers that speak with each other; a world of one server is `here`. */
