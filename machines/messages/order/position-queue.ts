@@ -16,7 +16,7 @@ export class PositionQueue<T extends { readonly position: number }> {
     if (items.length === 0) this.#items = [item];
     else if ((items.at(-1)?.position ?? 0) <= item.position) items.push(item);
     else if (this.#start > 0 && item.position < (this.first?.position ?? 0)) items[(this.#start -= 1)] = item;
-    else items.splice(this.#indexFrom(item.position + 1), 0, item);
+    else items.splice(this.#indexFrom(item.position, true), 0, item);
   }
 
   has(item: T): boolean {
@@ -53,13 +53,14 @@ export class PositionQueue<T extends { readonly position: number }> {
     return -1;
   }
 
-  /** The index of the first item that is not before a position. */
-  #indexFrom(position: number): number {
+  /** The index of the first item that is not before a position; with `isBehind`, of the first that is behind it. */
+  #indexFrom(position: number, isBehind = false): number {
     let low = this.#start;
     let high = this.#items.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((this.#items[middle]?.position ?? 0) < position) low = middle + 1;
+      const found = this.#items[middle]?.position ?? 0;
+      if (found < position || (isBehind && found === position)) low = middle + 1;
       else high = middle;
     }
     return low;
