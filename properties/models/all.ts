@@ -15,6 +15,7 @@ import { homesLookLikeOneCore, restartChangesNothing } from './homes/moved.ts';
 import { goodbyesAfterRestart } from './homes/recovered.ts';
 import { requestsInOrder } from './homes/requests.ts';
 import { answeredAgain, sightBetweenHomes } from './homes/sight.ts';
+import { inboxIsLog } from './inbox/model.ts';
 import { adoptedStreams } from './links/adoption.ts';
 import { inputOfLinks } from './links/input.ts';
 import { lostStreams } from './links/losses.ts';
@@ -84,6 +85,7 @@ export const models: readonly Model[] = [
   decidedWhenArchived,
   decidedAgain,
   archivedOnce,
+  inboxIsLog,
 
   // Presence
   lateRooms,
