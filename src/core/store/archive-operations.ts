@@ -18,6 +18,9 @@ export interface ArchiveEntry {
   readonly formerId?: string;
   /** The event for webhooks, which is kept if and only if the entry is. */
   readonly eventJson?: string;
+  /** Its place in the account's log, which the asker has in memory (inbox-operations.ts). It never comes with `offline`.
+   *  `room` is that of the server's invitation. */
+  readonly log?: { readonly position: number; readonly room?: BareJid };
   /** It waits for the account as well, as `offline.append` has it. Its text is kept once. With `required` the entry
    *  is not archived either when `limit` messages wait already. */
   readonly offline?: {
