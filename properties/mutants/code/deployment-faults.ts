@@ -85,10 +85,10 @@ export const deploymentFaults: readonly CodeFault[] = [
     'T1',
     "A room's subject reaches only the subscribers who are available.",
     'delivery.ts',
-    '  const event = eventFor(publication, to.bare);',
+    '  const occupants = sessions.length > 0',
     `  const own = [...(kernel.accounts.get(to.bare)?.resources.values() ?? [])];
   if (publication.node === 'subject' && !own.some((each) => each.isAvailable)) return undefined;
-  const event = eventFor(publication, to.bare);`,
+  const occupants = sessions.length > 0`,
   ),
   fault(
     'restored-session-needs-presence',

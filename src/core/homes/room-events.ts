@@ -3,6 +3,7 @@
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Notes } from '../kernel/notes.ts';
 import type { RoomEventsNote, ShardRequest } from '../kernel/shard-request.ts';
+import { eventNotesOf } from '../messages/unreceived.ts';
 import { roomsOf } from '../modules/rooms/service.ts';
 import { publicationOf } from '../modules/rooms/subscriptions/publication.ts';
 import type { Note } from '../store/shards.ts';
@@ -12,11 +13,10 @@ import { unpack } from '../xml/packed.ts';
 
 /** The room's home removes its note upon the answer, so that waits for the subscriber's own note. */
 export function eventCopier(kernel: Kernel, { room, id, author, stanza }: ShardRequest<'event.copy'>) {
-  const events = roomsOf(kernel)?.events;
-  const copy = events?.copier(publicationOf(room, id, unpack(stanza)), author);
+  const copy = roomsOf(kernel)?.events.copier(publicationOf(room, id, unpack(stanza)), author);
   return ([to, ...inRoom]: readonly Jid[]): Task | undefined => {
     if (to === undefined) return undefined;
-    const isNoted = events?.unreceived.has(to.bare, room);
+    const isNoted = eventNotesOf(kernel).has(to.bare, room);
     const [task] = copy?.([[to, ...inRoom]]) ?? [];
     return task ?? (isNoted ? undefined : kernel.untilStored());
   };

@@ -19,12 +19,15 @@ interface EventOrigin<R> {
   /** The number of its message in the room's archive. */
   readonly number: number | undefined;
   /** The sessions that were in the room. Their copy is the message itself, which `write` writes for a full JID. */
-  occupants?: { readonly sessions: readonly R[]; readonly write: (to: string) => string };
+  occupants?: { readonly sessions: readonly R[]; readonly write: (to: string) => string } | undefined;
   /** Its room has left the store since. */
   hasEnded?: boolean;
   /** Its stored form, made once for all subscribers. Without it, the entry's own text is used. */
   sharedText?: () => SharedText | undefined;
 }
+
+/** What a room gives an inbox with an event. */
+export type EventForms<R> = Pick<EventOrigin<R>, 'occupants' | 'sharedText'>;
 
 export interface PendingMessage {
   readonly message: Element;

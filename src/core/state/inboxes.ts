@@ -51,4 +51,7 @@ export interface Inboxes extends Schedule {
   mayStore(to: Jid, message: Element, position?: number): boolean;
   /** Whether an earlier message of its sender may still come back from an ended session. */
   awaitsEnded(to: Jid, message: Element): boolean;
+
+  /** Marks the events in memory of a room that has gone, as the store marks those that it has. */
+  endEvents(room: BareJid): void;
 }

@@ -76,7 +76,6 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'messages/: bounceUnstored',
     'messages/: refuseUnstored',
     'messages/fate.ts: store-failed',
-    'subscriptions/absent.ts: refuseUnstored',
   ],
   'The stanza host plays here without push and inactive clients. The comparison of both hosts judges those.': [
     'stanzas/featured-account.ts',

@@ -10,12 +10,9 @@ export function roomsModule(kernel: Kernel, config: RoomsConfig): Module {
   const rooms = roomsService(kernel, config);
   kernel.services.set(config.domain, rooms);
   const { events } = rooms;
-  const { unreceived, overflow } = events;
+  const { overflow } = events;
   return {
     on: {
-      entryAdded: (entry) => entry.event && unreceived.entered(entry),
-      entryLeft: (entry) => entry.event && unreceived.left(entry),
-      notesUpdating: () => unreceived.update(),
       // The stored messages that are removed may include the notice of an overflow.
       storedRemoving: (account) => overflow.forget(account),
       accountRemoved: (account) => overflow.forget(account),

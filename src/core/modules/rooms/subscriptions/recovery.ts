@@ -1,6 +1,6 @@
 /** Makes events anew from a room's archive, after a crash or a failure of the store. A former subscriber gets
  *  those from before her subscription ended. Spec: THEOREMS T15. Not here: who writes the notes (publisher.ts,
- *  unreceived.ts). @module */
+ *  ../../../messages/unreceived-events.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { STORE_RETRY_MS } from '../../../../../machines/resource/clock.ts';

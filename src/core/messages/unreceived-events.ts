@@ -1,24 +1,28 @@
 /** The events in an inbox's memory die with their core. For each account and room, a note names the oldest, and the
  *  next core reads the room's archive from there. The note lags, so some come twice, with the same id. Spec: THEOREMS
- *  T15. Not here: that reading (recovery.ts), the same for direct messages (../../messages/unreceived.ts). @module */
-import type { BareJid } from '../../../../../machines/vocabulary.ts';
-import type { Kernel } from '../../../kernel/kernel.ts';
-import { askSockets, NOTE_PAUSE_MS } from '../../../messages/unreceived.ts';
-import type { Entry } from '../../../state/resources.ts';
+ *  T15. Not here: that reading (../modules/rooms/subscriptions/recovery.ts), direct messages (unreceived.ts).
+ *  @module */
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import type { InboxHost } from '../kernel/delivery-hosts.ts';
+import type { Entry } from '../state/resources.ts';
 
 const TIMER = 'unreceived events';
+/** A note is brought up to date so long after a change. */
+export const NOTE_PAUSE_MS = 500;
 
 /** By room, the number that its note has. */
 type Noted = Map<BareJid, number>;
 
 export class UnreceivedEvents {
-  readonly #kernel: Kernel;
+  readonly #kernel: InboxHost;
+  readonly #askSockets: (account: BareJid) => void;
   readonly #noted = new Map<BareJid, Noted>();
   /** The accounts whose notes may name an event that has left. */
   readonly #stale = new Set<BareJid>();
 
-  constructor(kernel: Kernel) {
+  constructor(kernel: InboxHost, askSockets: (account: BareJid) => void) {
     this.#kernel = kernel;
+    this.#askSockets = askSockets;
   }
 
   has(account: BareJid, room: BareJid): boolean {
@@ -65,7 +69,7 @@ export class UnreceivedEvents {
     this.#stale.add(account);
     if (isDue) return;
     const update = (): void => {
-      for (const each of this.#stale) askSockets(this.#kernel, each);
+      for (const each of this.#stale) this.#askSockets(each);
       this.update();
     };
     this.#kernel.startTimer(TIMER, '', update, NOTE_PAUSE_MS);

@@ -1,20 +1,19 @@
 /** Stores one event for the subscribers whose accounts are not in memory, with one request. Each then has the fate that
- *  a message of her own would have. Spec: DESIGN D7, D25. Not here: a subscriber with an inbox (delivery.ts).
+ *  a message of her own would have. Spec: DESIGN D7, D25. Not here: a subscriber with an inbox (admission.ts).
  *  @module */
-import type { BareJid } from '../../../../../machines/vocabulary.ts';
-import { notifierOf } from '../../features/push/module.ts';
-import { invariant } from '../../../support/invariant.ts';
-import { BatchedRequests } from '../../../kernel/batched-requests.ts';
-import type { Kernel } from '../../../kernel/kernel.ts';
-import { whenScreenable } from '../../../messages/admission.ts';
-import { decisionOf } from '../../../messages/decision.ts';
-import { hasBeenStored, refuseUnstored } from '../../../messages/deliver.ts';
-import { eventLimitOf, noteKept, type Kept } from '../../../messages/offline.ts';
-import { parseJid, type Jid } from '../../../stanzas/jid.ts';
-import { eventFor, type Publication } from '../../../stanzas/room-event.ts';
-import type { SharedText } from '../../../store/shared-operations.ts';
-import type { StoreRequest } from '../../../store/store.ts';
-import type { Task } from '../../../store/task.ts';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { invariant } from '../support/invariant.ts';
+import { BatchedRequests } from '../kernel/batched-requests.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { whenScreenable } from './admission.ts';
+import { decisionOf } from './decision.ts';
+import { hasBeenStored, refuseUnstored } from './deliver.ts';
+import { eventLimitOf, noteKept, type Kept } from './offline.ts';
+import { parseJid, type Jid } from '../stanzas/jid.ts';
+import { eventFor, type Publication } from '../stanzas/room-event.ts';
+import type { SharedText } from '../store/shared-operations.ts';
+import type { StoreRequest } from '../store/store.ts';
+import type { Task } from '../store/task.ts';
 
 /** @param deliver gives the event to a subscriber whose privacy lists have been loaded
  *  @returns the function that stores the event for some subscribers */
@@ -38,15 +37,12 @@ export function absentStorer(
         accounts.map((account, index) => settle(account, outcomes?.[index] ?? 'failed')).filter((task) => !!task),
       ),
   });
-  const push = notifierOf(kernel);
   return function* (accounts) {
     for (const account of accounts) {
       kernel.observers.onDecision?.(
         decisionOf(kernel, eventFor(publication, account), jidOf(account), { reach: 'store' }),
       );
       noteKept(kernel, account);
-      // Read later, her devices would wait behind a whole burst of events, each of which would stay in memory for them.
-      if (accounts.length > 1 && push?.mayHave(account) === true) push.devicesOf(account, () => {});
     }
     yield* batches.ask(accounts);
   };
