@@ -52,6 +52,10 @@ export interface Inboxes extends Schedule {
   /** Whether an earlier message of its sender may still come back from an ended session. */
   awaitsEnded(to: Jid, message: Element): boolean;
 
+  /** Replaces the texts of an account's messages in memory, where a function returns another one. */
+  rewrite(account: Account, rewrite: (xml: string, at: number, parsed?: Element) => string | undefined): void;
+  /** The stanzas outside its outbox that have a text of their own, and that a session may still be sent. */
+  queuedFor(session: Resource): readonly Pick<Parcel, 'xml' | 'kind' | 'at'>[];
   /** Marks the events in memory of a room that has gone, as the store marks those that it has. */
   endEvents(room: BareJid): void;
 }
