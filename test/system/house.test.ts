@@ -170,6 +170,13 @@ describe('the centre and its modules (DESIGN D31)', () => {
     expect(reachedFrom(centre).filter((file) => isIn(file, 'src/core') && !centre.includes(file))).toEqual([]);
   });
 
+  test('no module but retrieval knows how an inbox keeps its messages', () => {
+    const own = core.filter((file) => isIn(file, 'src/core/modules') && !file.includes('/retrieval/'));
+    const inner = /\b(Entry|Copy|isCopy|neededBy|inboxes\.admit|socket|early)\b|\baccount\.inbox\b|\binbox\.entries\b/;
+    expect(own.filter((file) => inner.test(withoutComments(sourceOf(file))))).toEqual([]);
+    expect(own.filter((file) => importsOf(file).some((target) => isIn(target, 'machines/messages')))).toEqual([]);
+  });
+
   test('the kernel gains no field, since state belongs to the part that uses it', () => {
     const kernel = kernelIn(createCore({ domain: 'localhost', ...defaultConfig }, []));
     const inherited = Object.keys(Reflect.construct(TaskRunner, []));

@@ -2,7 +2,7 @@
 import { EntryOf } from '../../../machines/messages/entry.ts';
 import type { Arrival } from '../../../machines/messages/entry.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { About, Notice } from '../state/parcel.ts';
+import type { About, Receipt } from '../state/parcel.ts';
 import type { Account, Copy, Entry } from '../state/resources.ts';
 
 export class CoreEntry extends EntryOf<Copy> implements Entry {
@@ -13,13 +13,11 @@ export class CoreEntry extends EntryOf<Copy> implements Entry {
   xml = '';
   mayBeDelayed = true;
   about: About | undefined;
-  notice: Notice | undefined;
   archived: number | undefined;
   event: Entry['event'];
   isDisplaced = false;
-  hadRecipient = false;
-  isMissed = false;
-  onSettled: Entry['onSettled'];
+  wasAttended = false;
+  waiters?: Receipt[];
 
   constructor(account: Account, position: number, to: Jid, at: number, arrival: Arrival) {
     super(position, arrival);
@@ -36,6 +34,14 @@ export class CoreEntry extends EntryOf<Copy> implements Entry {
     return this.archived !== undefined;
   }
 
+  get isStorable(): boolean {
+    return this.traits.isStorable;
+  }
+
+  get isReceived(): boolean {
+    return this.state.hasTag('reachedClient') || this.state.hasTag('seen');
+  }
+
   noteArchived(number: number): void {
     this.archived = number;
     if (this.shared !== undefined) this.shared.number = number;
@@ -44,6 +50,6 @@ export class CoreEntry extends EntryOf<Copy> implements Entry {
 
   dropText(): void {
     this.xml = '';
-    this.name = this.about = this.notice = undefined;
+    this.name = this.about = undefined;
   }
 }

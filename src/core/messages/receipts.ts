@@ -3,7 +3,7 @@
  *  (machines/messages/inbox.ts), what a dead socket leaves unconfirmed (congested.ts). @module */
 import { noteCopy, noteSession } from '../../../machines/account/advance.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
-import type { Notice, Parcel, Receipt } from '../state/parcel.ts';
+import type { InboxMessage, Parcel, Receipt } from '../state/parcel.ts';
 import type { Copy, Entry, Resource } from '../state/resources.ts';
 import { isCopy } from '../state/resources.ts';
 import { reportDelivery } from './report.ts';
@@ -33,7 +33,7 @@ export function createCopy(
 export function prepareSend(copy: Copy, isLate: boolean): boolean {
   const { entry, session } = copy;
   if (!isLate || !session.cursor.hasFetched(entry.archived) || session.outbox?.hasArchiveResult === true) {
-    tracked(session, entry.notice, copy);
+    tracked(session, entry, copy);
     return true;
   }
   if (session.socket?.parcels.some(({ kind }) => kind.source === 'archive') === true) session.socket.attach(copy);
@@ -42,8 +42,8 @@ export function prepareSend(copy: Copy, isLate: boolean): boolean {
 }
 
 /** Has the receipt of a parcel also spare the route's device a push notification. */
-export function tracked({ push }: Resource, notice: Notice | undefined, parcel: Parcel): Parcel {
-  if (push !== undefined && notice !== undefined) parcel.receipt = push.track(notice, parcel.receipt);
+export function tracked({ push }: Resource, message: InboxMessage, parcel: Parcel): Parcel {
+  if (push !== undefined) parcel.receipt = push.track(message, parcel.receipt);
   return parcel;
 }
 

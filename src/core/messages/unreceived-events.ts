@@ -1,7 +1,6 @@
 /** The events in an inbox's memory die with their core. For each account and room, a note names the oldest, and the
  *  next core reads the room's archive from there. The note lags, so some come twice, with the same id. Spec: THEOREMS
- *  T15. Not here: that reading (../modules/rooms/subscriptions/recovery.ts), direct messages (unreceived.ts).
- *  @module */
+ *  T15. Not here: that reading (../modules/rooms/subscriptions), direct messages (unreceived.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import type { Entry } from '../state/resources.ts';

@@ -3,9 +3,8 @@
 import type { Element } from 'ltx';
 import type { CopyOf, EntryOf, Recipient } from '../../../machines/messages/entry.ts';
 import { invariant } from '../support/invariant.ts';
-import type { Jid } from '../stanzas/jid.ts';
 import type { SharedText } from '../store/shared-operations.ts';
-import type { About, Notice, Parcel } from './parcel.ts';
+import type { About, InboxMessage, Parcel } from './parcel.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 
 /** A message, or a carbon of it, on its way to one session. */
@@ -26,9 +25,6 @@ interface EventOrigin<R> {
   sharedText?: () => SharedText | undefined;
 }
 
-/** What a room gives an inbox with an event. */
-export type EventForms<R> = Pick<EventOrigin<R>, 'occupants' | 'sharedText'>;
-
 export interface PendingMessage {
   readonly message: Element;
   /** The same message as text, if the archive has needed that already. */
@@ -42,9 +38,9 @@ export function pendingOf({ pending }: { readonly pending: PendingMessage | unde
 }
 
 /** The host makes it (host/entry.ts). */
-export interface StanzaEntry<R extends Recipient> extends EntryOf<StanzaCopy<R>> {
+export interface StanzaEntry<R extends Recipient>
+  extends EntryOf<StanzaCopy<R>>, InboxMessage, Pick<Parcel, 'waiters'> {
   readonly account: R['account'];
-  readonly to: Jid;
   /** When it was accepted, in milliseconds since the epoch. */
   readonly at: number;
   /** The parsed message while it awaits a decision: until it is sent, stored or refused. */
@@ -54,18 +50,13 @@ export interface StanzaEntry<R extends Recipient> extends EntryOf<StanzaCopy<R>>
   /** False where that text is known to have no `<delay/>`. */
   mayBeDelayed: boolean;
   about: About | undefined;
-  notice: Notice | undefined;
-  /** Its number in the account's archive. */
   archived: number | undefined;
   event: EventOrigin<R> | undefined;
   /** So many are set aside behind it in the same step that the store would forget it at once. */
   isDisplaced: boolean;
-  /** A connected client was to get it, so its `message.sent` may not have named the user as absent. */
-  hadRecipient: boolean;
-  /** No client was connected to get it, and its conversation has been told. */
-  isMissed: boolean;
-  /** Told once: of its conversation when it is missed, or else when it leaves the inbox. */
-  onSettled: ((missedIn: string | undefined) => void) | undefined;
+  readonly isStorable: boolean;
+  readonly isReceived: boolean;
+  wasAttended: boolean;
   /** The archive has the message, and so all its siblings, under a number. */
   noteArchived(number: number): void;
   /** For an entry that has left, and that no copy refers to. It may have reached V8's old generation while the archive

@@ -5,7 +5,7 @@ import type { Schedule } from '../../../machines/messages/host.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
 import type { Jid } from '../stanzas/jid.ts';
-import type { Parcel } from './parcel.ts';
+import type { InboxMessage, Parcel } from './parcel.ts';
 import type { Account, Entry, HeldMessage, Resource, SharedMessage, Stream } from './resources.ts';
 
 /** What is known of a message beside its text. */
@@ -49,9 +49,15 @@ export interface Inboxes extends Schedule {
   isBehind(account: Account, message: Element): boolean;
   /** Whether the store may get a message now, since no earlier one of its sender could follow it there. */
   mayStore(to: Jid, message: Element, position?: number): boolean;
-  /** Whether an earlier message of its sender may still come back from an ended session. */
-  awaitsEnded(to: Jid, message: Element): boolean;
 
+  /** Whether an account may have a message that no client has received, in memory or in the store. */
+  mayHaveOpen(account: Account): boolean;
+  /** The storable messages in memory that no client has received. Each is unattended or ends, sooner or later. */
+  openIn(account: Account): readonly InboxMessage[];
+  /** Whether a session may have a message that fits, that is no room's, and that no client has received. */
+  mayOwe(session: Resource, fits: (xml: string) => boolean): boolean;
+  /** The last messages of rooms that a session has not received, in order. Their `waiters` learn whether it does. */
+  broadcastsTo(session: Resource): readonly Pick<Parcel, 'xml' | 'waiters'>[];
   /** Replaces the texts of an account's messages in memory, where a function returns another one. */
   rewrite(account: Account, rewrite: (xml: string, at: number, parsed?: Element) => string | undefined): void;
   /** The stanzas outside its outbox that have a text of their own, and that a session may still be sent. */

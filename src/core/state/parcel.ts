@@ -1,9 +1,10 @@
 /** The record of a stanza on its way to one session: data. The same object waits in the backlog, among the deferred
  *  stanzas, and in the outbox or the socket's queue. Spec: XEP-0198 §4; decision 0045. @module */
 import type { Element } from 'ltx';
-import type { Need, Receipt } from '../../../machines/messages/entry.ts';
+import type { Receipt } from '../../../machines/messages/entry.ts';
 import type { OutboxStanza } from '../../../machines/resource/outbox.ts';
 import type { MessageType, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
+import type { Jid } from '../stanzas/jid.ts';
 import type { StanzaKind } from '../stanzas/kind.ts';
 import { kindOf } from '../stanzas/kind.ts';
 import { serialize } from '../xml/writer.ts';
@@ -42,8 +43,7 @@ export interface Position {
   readonly number?: number | undefined;
 }
 
-/** One message that is worth a notification. It goes along when the message is decided about again, so that no device
- *  is notified of it twice. */
+/** One message that is worth a notification. It stays with the message, so that no device is notified of it twice. */
 export interface Notice {
   /** Its message, for observers; absent for a request, and for the end of a session. */
   readonly message?: MessageHead & { readonly to: string };
@@ -59,12 +59,23 @@ export interface Notice {
   readonly settled: Set<string>;
 }
 
-/** A message of an inbox, as the queues of a session see it. */
-export interface OwedMessage {
-  readonly position: number;
+/** A message of an inbox, as modules see it. They can key their marks by it: it stays the same object until the message
+ *  has ended or is left to the store. One that passes no inbox in memory has only its address. */
+export interface InboxMessage {
+  readonly to: Jid;
+  /** Empty while the text is not at hand. */
   readonly xml: string;
-  readonly notice: Notice | undefined;
-  readonly neededBy: Need;
+  /** Absent until a session has been given it. */
+  readonly about?: MessageHead | undefined;
+  /** Its number in the account's archive. */
+  readonly archived?: number | undefined;
+  /** For a room's event, the number of its message in the room's archive. */
+  readonly event?: { readonly number: number | undefined } | undefined;
+  readonly isStorable?: boolean;
+  /** A client has received it, with or without presence. */
+  readonly isReceived?: boolean;
+  /** A connected client was to get it, so its `message.sent` may not have named the user as absent. */
+  readonly wasAttended?: boolean;
 }
 
 export interface Parcel extends OutboxStanza {
@@ -73,7 +84,7 @@ export interface Parcel extends OutboxStanza {
   /** Nothing more is done about a stanza without one. */
   receipt: Receipt | undefined;
   /** The message of which it is a copy. */
-  readonly entry?: OwedMessage;
+  readonly entry?: InboxMessage & { readonly position: number };
   /** Its number in the socket's queue, from its write until it is confirmed or lost. */
   sequence?: number | undefined;
   /** Of a message that a login has written again: the `sequence` of its first write. */

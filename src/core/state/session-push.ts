@@ -1,7 +1,7 @@
 /** What the core asks of the push notifications of one session. Not here: the answers (features/push). @module */
 import type { Element } from 'ltx';
 import type { NotificationEvent, stepNotification } from '../../../machines/account/notification.ts';
-import type { Notice, Parcel, Receipt } from './parcel.ts';
+import type { InboxMessage, Parcel, Receipt } from './parcel.ts';
 
 /** The notifications of a session whose device has a push service. */
 export interface SessionPush {
@@ -11,9 +11,12 @@ export interface SessionPush {
   advance(event: NotificationEvent): void;
   /** Notes that a message is on its way to the session.
    *  @returns the receipt to send it with, which calls the one that is given */
-  track(notice: Notice, receipt?: Receipt): Receipt;
+  track(message: InboxMessage, receipt: Receipt | undefined): Receipt | undefined;
   /** The same for a request of somebody else's. */
   trackRequest(iq: Element, receipt: Receipt): Receipt;
+  /** Notes that a message waits for the session, if that takes nothing at the moment.
+   *  @returns to be called when it waits no more */
+  expect(message: InboxMessage): (() => void) | undefined;
   /** Whether a stanza is discarded, and not queued. */
   discards(parcel: Parcel): boolean;
   /** Discards what rooms have said if too much of it is queued. */

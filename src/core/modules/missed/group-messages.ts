@@ -26,7 +26,7 @@ import type { Conversations } from './conversations.ts';
 import { devicesOf } from './devices.ts';
 import type { Documents } from './documents.ts';
 import type { Followed } from './followed.ts';
-import { copyName, findCopy, isDiscarding, unreceivedBy } from './group-copies.ts';
+import { copyName, findCopy, isDiscarding, nameIn } from './group-copies.ts';
 import type { GroupReceipts } from './group-receipts.ts';
 import type { Positions } from './positions.ts';
 import { isReported } from './reported.ts';
@@ -82,7 +82,7 @@ export class Groups {
     if (!this.#documents.mayMatter(account.jid)) return void this.#ended.take(jid);
     const known = this.#ended.get(jid);
     const before = known?.generation === generation ? known.lost : [];
-    const lost = [...new Set([...before, ...unreceivedBy(session)])];
+    const lost = [...new Set([...before, ...this.#kernel.inboxes.broadcastsTo(session).map(nameIn)])];
     this.#ended.set(jid, { generation, device: deviceOf(session), lost });
   }
 
@@ -209,7 +209,8 @@ export class Groups {
     const hasGoneWithIt = (jid: string): boolean =>
       !sessions.some((each) => each.jid === jid) && this.#ended.get(jid)?.lost.includes(name) === false;
     const lacks = (session: Resource): boolean =>
-      session.isDetached && (said.id === undefined || isDiscarding(session) || findCopy(session, name) !== undefined);
+      session.isDetached
+      && (said.id === undefined || isDiscarding(session) || findCopy(this.#kernel, session, name) !== undefined);
     return sessions.every(lacks) && !said.member.readers.some(hasGoneWithIt);
   }
 

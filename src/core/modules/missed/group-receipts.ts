@@ -36,7 +36,7 @@ export class GroupReceipts {
    *  @param id the one that its copies have */
   expect(account: BareJid, sessions: readonly Resource[], unread: Unread, id: string | undefined): void {
     const { conversation: room } = unread;
-    const copies = sessions.map((session) => findCopy(session, copyName(room, id)));
+    const copies = sessions.map((session) => findCopy(this.#kernel, session, copyName(room, id)));
     if (copies.includes(undefined)) return this.#receive(account, room);
     const waits = this.#waits.get(account) ?? new Map<string, Wait>();
     const open = new Set(sessions);

@@ -1,13 +1,13 @@
 /** Reports the end of a session once it is known whether the user has missed messages with it. Their own events have
  *  not named her as absent, since the session seemed to be connected. Spec: THEOREMS T16. Not here: the ends that a
  *  crash has caused (homes/recovery.ts). @module */
-import type { Element } from 'ltx';
+import { parse, type Element } from 'ltx';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { withMissed } from '../../kernel/events.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
-import type { Account, Entry, Resource } from '../../state/resources.ts';
-import { isReceived } from './chats.ts';
-import type { Chats } from './chats.ts';
+import type { InboxMessage } from '../../state/parcel.ts';
+import type { Account, Resource } from '../../state/resources.ts';
+import type { Chats, OnSettled } from './chats.ts';
 import type { GroupReceipts } from './group-receipts.ts';
 import { unreadOf } from './unread.ts';
 
@@ -21,26 +21,17 @@ interface End {
   report?: () => void;
 }
 
-/** Whether it is still open if a client gets a message of a chat. */
-const isOpen = ({ traits, state, isMissed, copies }: Entry): boolean =>
-  traits.isStorable
-  && !isMissed
-  && !state.hasTag('seen')
-  && !copies.some(({ session, sequence }) => sequence !== undefined && session.presumesReceipt);
-
 /** The account's other sessions that take messages, now or when they are resumed. */
 const othersOf = (session: Resource): Resource[] =>
   [...session.account.resources.values()].filter((each) => each !== session && !each.isDraining && !each.hasOptedOut);
 
-type OnSettled = NonNullable<Entry['onSettled']>;
-
-/** Entries with the same listeners share one function, since a session may end with thousands. */
-function addListener(entries: readonly Entry[], listener: OnSettled): void {
+/** Messages with the same listeners share one function, since a session may end with thousands. */
+function addListener({ listeners }: Chats, messages: readonly InboxMessage[], listener: OnSettled): void {
   const combined = new Map<OnSettled | undefined, OnSettled>([[undefined, listener]]);
-  for (const entry of entries) {
-    const before = entry.onSettled;
+  for (const message of messages) {
+    const before = listeners.get(message);
     if (!combined.has(before)) combined.set(before, (missed) => [before, listener].forEach((each) => each?.(missed)));
-    entry.onSettled = combined.get(before);
+    listeners.set(message, combined.get(before) ?? listener);
   }
 }
 
@@ -52,7 +43,7 @@ export class SessionEnds {
   /** By account, what reports each end that waits. */
   readonly #waiting = new Map<BareJid, Set<() => void>>();
   /** By conversation, the last missed message for which no event has named the user yet. */
-  readonly #unreported = new WeakMap<Account, Map<string, Entry>>();
+  readonly #unreported = new WeakMap<Account, Map<string, InboxMessage>>();
 
   constructor(kernel: Kernel, chats: Chats, receipts: GroupReceipts) {
     this.#kernel = kernel;
@@ -62,26 +53,29 @@ export class SessionEnds {
 
   /** A session is about to give up its copies. */
   losing(session: Resource): void {
-    const { inbox } = session.account;
     const others = othersOf(session);
     // A connected client gets what this session has not received.
     const isLast = others.every(({ isDetached }) => isDetached);
     const isReported = this.#kernel.events.wants('session.ended');
-    const entries = isLast && (isReported || others.length > 0) ? inbox.entries().filter(isOpen) : [];
-    if (isReported && entries.length > 0) addListener(entries, this.#await(session, entries.length));
+    const all = isLast && (isReported || others.length > 0) ? this.#kernel.inboxes.openIn(session.account) : [];
+    const open = all.filter((message) => !this.#chats.missed.has(message));
+    if (isReported && open.length > 0) addListener(this.#chats, open, this.#await(session, open.length));
     for (const whenSettled of this.#receipts.awaitedFrom(session)) whenSettled(this.#await(session));
-    if (others.length > 0) this.#chats.missHeld(entries);
+    // The messages wait for sleeping sessions only, now that the last connected one ends.
+    for (const message of others.length > 0 ? open : [])
+      if (message.xml !== '') this.#chats.miss(message, () => parse(message.xml));
   }
 
   /** A message is stored, or waits for a detached session. If a connected client was to get it, that client may have
    *  opted out, or a new login may have flushed its end, and then only a later end can name the user. */
-  miss(entry: Entry, message: Element): void {
-    const { account, traits, hadRecipient, isMissed, onSettled } = entry;
-    if (isMissed || (!hadRecipient && onSettled === undefined)) return;
-    if (!traits.isStorable || !this.#kernel.events.wants('session.ended')) return;
-    const unread = unreadOf(this.#kernel, message, account.jid);
+  miss(message: InboxMessage, stanza: Element): void {
+    const { missed, listeners } = this.#chats;
+    if (missed.has(message) || (message.wasAttended !== true && !listeners.has(message))) return;
+    const account = this.#kernel.accounts.get(message.to.bare);
+    if (account === undefined || message.isStorable !== true || !this.#kernel.events.wants('session.ended')) return;
+    const unread = unreadOf(this.#kernel, stanza, account.jid);
     if (unread === undefined) return;
-    this.#unreported.getOrInsertComputed(account, () => new Map()).set(unread.conversation, entry);
+    this.#unreported.getOrInsertComputed(account, () => new Map()).set(unread.conversation, message);
   }
 
   /** A client has received stored messages. Any that remain follow at once. */
@@ -116,8 +110,7 @@ export class SessionEnds {
     const unreported = this.#unreported.get(session.account);
     if (unreported === undefined) return own;
     // A detached session may have been resumed since, or another client may have got the message in its place.
-    for (const [conversation, entry] of unreported)
-      if (isReceived(entry) || entry.state.hasTag('seen')) unreported.delete(conversation);
+    for (const [conversation, { isReceived }] of unreported) if (isReceived === true) unreported.delete(conversation);
     const isLast = othersOf(session).every(({ isDetached }) => isDetached);
     const missed = isLast ? new Set([...own, ...unreported.keys()]) : own;
     for (const conversation of missed) unreported.delete(conversation);

@@ -10,23 +10,18 @@ export function roomsModule(kernel: Kernel, config: RoomsConfig): Module {
   const rooms = roomsService(kernel, config);
   kernel.services.set(config.domain, rooms);
   const { events } = rooms;
-  const { overflow } = events;
   return {
     on: {
-      // The stored messages that are removed may include the notice of an overflow.
-      storedRemoving: (account) => overflow.forget(account),
-      accountRemoved: (account) => overflow.forget(account),
+      // The stored messages that are received may include the notice of an overflow.
+      storedReceived: ({ jid }) => events.overflow.forget(jid),
+      accountRemoved: (account) => events.overflow.forget(account),
     },
     answers: {
       authorOf: (event) => events.authorOf(event),
-      afterExpiry: (account, since) => overflow.renew(account, since),
-      afterRefusal(account, message, entry, why) {
+      afterExpiry: (account, since) => events.overflow.renew(account, since),
+      afterRefusal(account, message, why) {
         if (why === 'no-account' || publishedIn(kernel.config, message) === undefined) return undefined;
-        if (why !== 'full') return void events.retry(account, message);
-        // She has missed it all the same, and finds it in the room's archive.
-        kernel.modules.messageMissed?.(account, message, entry);
-        kernel.modules.noticeOf?.(account, message, { routes: [], isForAll: true });
-        return overflow.tell(account, message);
+        return why === 'full' ? events.overflow.tell(account, message) : void events.retry(account, message);
       },
     },
   };

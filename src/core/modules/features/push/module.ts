@@ -3,7 +3,7 @@
 import { PushServices, revokeStored, withoutDevice } from '../../../accounts/push-services.ts';
 import { awaitReturn } from '../../../host/timers.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
-import type { Module } from '../../../kernel/modules.ts';
+import { isLeftToStore, type Module } from '../../../kernel/modules.ts';
 import { perCore } from '../../../kernel/per-core.ts';
 import { followUp } from '../../../messages/report.ts';
 import { request } from '../../../routing/questions.ts';
@@ -28,14 +28,11 @@ export function pushModule(kernel: Kernel, missed: UnreadMessages): Module {
     on: {
       sessionBound: (session) => notifier.bound(session),
       loginsRevoked: (account, spared) => notifier.revoke(account, spared),
-      messageRepeated: (message, notice) => notifier.repeated(message, notice),
-      messagesUnsent: (session, parcels) => notifier.returned(session, parcels),
+      messageAdmitted: (message, stanza, addressees) => addressees && notifier.reached(message, stanza, addressees),
+      messageUnattended: (message, stanza, addressees) => addressees && notifier.reached(message, stanza, addressees),
+      receiptsWithdrawn: (session, parcels) => notifier.returned(session, parcels),
     },
-    answers: {
-      noticeOf: (account, message, addressees) => notifier.reached(account, message, addressees),
-      whileHeld: (message, copy, to) => notifier.held(message, copy, to),
-      forgetDevice: (account, device) => notifier.forgetDevice(account, device),
-    },
+    answers: { forgetDevice: (account, device) => notifier.forgetDevice(account, device) },
   };
 }
 
@@ -44,7 +41,10 @@ export function pushModule(kernel: Kernel, missed: UnreadMessages): Module {
 export const withoutPush = (kernel: Kernel): Module => ({
   on: {
     loginsRevoked: (account) => kernel.run(revokeStored(account)),
-    messageStored: (account, message) => followUp(kernel, message, account, { code: 'push-skipped', why: 'off' }),
+    messageUnattended({ to }, stanza, addressees) {
+      if (isLeftToStore(addressees) && !kernel.refused.has(stanza))
+        followUp(kernel, stanza, to.bare, { code: 'push-skipped', why: 'off' });
+    },
   },
   answers: { forgetDevice: (account, device) => new PushServices().change(account, withoutDevice(device)) },
 });

@@ -8,7 +8,7 @@ import type { TimerEvent } from '../../../../../machines/engine/step.ts';
 import type { Resource } from '../../../state/resources.ts';
 import type { SessionPush } from '../../../state/session-push.ts';
 import { discardWaiting } from '../../../kernel/write.ts';
-import type { Notice, Parcel, Receipt } from '../../../state/parcel.ts';
+import type { InboxMessage, Notice, Parcel, Receipt } from '../../../state/parcel.ts';
 import type { PushHost, PushPorts } from './host.ts';
 import { isWorthwhile } from '../../../../../machines/stanzas/news.ts';
 import { noticeOfRequest } from './push-summary.ts';
@@ -19,19 +19,13 @@ const MOST_QUEUED = 262_144;
 /** What goes to nobody else when a session ends (XEP-0198 §5). A client gets it anew when it enters its rooms. */
 const isDiscardable = ({ kind }: Parcel): boolean => kind.name === 'presence' || kind.isBroadcast;
 
-/** Whether a person waits for a queued message that no client has received. One from the store has no receipt of its
- *  own: it is still there for every other client. */
-const isOwed = ({ xml, kind, receipt, entry }: Parcel): boolean =>
-  (entry === undefined ? receipt !== undefined : entry.neededBy === 'any-client')
-  && kind.name === 'message'
-  && !kind.isBroadcast
-  && isWorthwhile(parse(entry?.xml ?? xml));
-
 /** A device, by the name that it has given itself (XEP-0388 §2.3) or else by its resourcepart. */
 export const deviceOf = ({ client, resourcepart }: Resource): string => client ?? resourcepart;
 
 /** What a session asks of its device's push services. */
 interface Services {
+  /** Those of the messages that are worth a notification. */
+  readonly notices: WeakMap<InboxMessage, Notice>;
   /** Sends one notification for all these notices. */
   notify(notices: readonly Notice[]): void;
   /** Whether each of the device's push nodes has been notified of a message, perhaps under another resource. */
@@ -103,7 +97,12 @@ export class PushSession implements SessionPush {
     }
   }
 
-  track(notice: Notice, receipt?: Receipt): Receipt {
+  track(message: InboxMessage, receipt: Receipt | undefined): Receipt | undefined {
+    const notice = this.#services.notices.get(message);
+    return notice === undefined ? receipt : this.trackNotice(notice, receipt);
+  }
+
+  trackNotice(notice: Notice, receipt: Receipt | undefined): Receipt {
     this.#held.delete(notice);
     const release = this.#expect(notice);
     return (isReceived) => {
@@ -117,12 +116,12 @@ export class PushSession implements SessionPush {
   }
 
   trackRequest(iq: Element, receipt: Receipt): Receipt {
-    return this.track(noticeOfRequest(iq), receipt);
+    return this.trackNotice(noticeOfRequest(iq), receipt);
   }
 
-  /** Notes that a message waits in the inbox because this session takes nothing.
-   *  @returns to be called when its turn has come */
-  expectHeld(notice: Notice): () => void {
+  expect(message: InboxMessage): (() => void) | undefined {
+    const notice = this.#services.notices.get(message);
+    if (notice === undefined || !(this.#resource.isHeldBack || this.#resource.isDetached)) return undefined;
     this.#held.add(notice);
     return this.#expect(notice);
   }
@@ -180,7 +179,6 @@ export class PushSession implements SessionPush {
   }
 
   #hidesMessage(): boolean {
-    const { outbox, isHeldBack } = this.#resource;
-    return isHeldBack || outbox?.written.some(isOwed) === true || outbox?.waiting.some(isOwed) === true;
+    return this.#kernel.inboxes.mayOwe(this.#resource, (xml) => isWorthwhile(parse(xml)));
   }
 }

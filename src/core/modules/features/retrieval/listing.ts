@@ -103,7 +103,7 @@ export function* remove(kernel: Kernel, resource: Resource, ranges: Ranges): Tas
   if (ranges.length === 0) return;
   const account = resource.account.jid;
   const aside = asideOfFetched(kernel, resource);
-  kernel.modules.storedRemoving?.(account);
+  kernel.modules.storedReceived?.(resource.account, true);
   yield* ask({ op: 'offline.remove', account, ranges, ...(aside && { aside }) });
-  kernel.modules.storedReceived?.(resource.account);
+  kernel.modules.storedReceived?.(resource.account, false);
 }
