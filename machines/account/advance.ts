@@ -1,6 +1,7 @@
 /** The steps of an account, which change it in place. The core calls these, and `stepAccount` is their pure form. Each
  *  runs to its end, and one that arises meanwhile waits. Spec: DESIGN D8, D11, D18, D21. @module */
 import type { EventObject } from 'xstate';
+import type { Inbox } from '../inbox/state.ts';
 import { decide } from '../messages/routing/decide.ts';
 import { advanceLogin, beginLogin, confirmEarly, expireLogin, isLoginTimer } from '../messages/sessions/early.ts';
 import type { Account, Copy, Entry, Host, Read, Removal } from '../messages/host.ts';
@@ -18,6 +19,8 @@ import type {
   MessageEvent,
   SessionDeliveryEvent,
 } from './delivery-events.ts';
+import { followAcknowledgement, joinLog, settleLog, takeLogEvent } from './log.ts';
+import type { LogEvent, LogSession } from './log.ts';
 import { bind, takeLifecycleEvent } from './lifecycle.ts';
 import type { AccountHost, BoundSession, TimerKind } from './lifecycle.ts';
 
@@ -50,6 +53,7 @@ export function advanceSession<Given>(
     const isMeant = take(host, session, event, given) !== false;
     // Nothing may be written to a new session before the result of its binding.
     if (event.type !== 'resource.bound') runDueWork(host, session.account);
+    endStep(host, session.account);
     return isMeant;
   };
   return host.steps.run(session.account, event, step, session);
@@ -59,16 +63,21 @@ function take<Given>(host: AccountHost<unknown, Given>, session: BoundSession, e
   switch (event.type) {
     case 'resource.bound':
       bind(host, session, event.former);
+      if (session.account.log !== undefined)
+        joinLog(session.account.log, inLog(session), event.roundTripMs !== undefined);
       return event.roundTripMs === undefined || beginLogin(host, session, event.roundTripMs);
     case 'session.requested':
     case 'element.received':
     case 'close.received':
       return advanceLogin(host, session, { type: event.type });
     case 'request.received':
-      return postponeWait(host, session);
+      if (session.reader === undefined) return postponeWait(host, session);
+      takeLogEvent(session.reader.inbox, { type: event.type, reader: session.reader });
+      return session.isWaiting;
     case 'messages.received':
       host.ports.acknowledge(session, event.upTo);
-      return confirmEarly(host, session);
+      confirmEarly(host, session);
+      return followAcknowledgement(inLog(session));
     case 'store.loaded':
       return takePage(host, session, event.read, event.page);
     case 'store.removed':
@@ -78,6 +87,15 @@ function take<Given>(host: AccountHost<unknown, Given>, session: BoundSession, e
     default:
       return takeLifecycleEvent(host, session, event, given);
   }
+}
+
+const inLog = (session: BoundSession): LogSession => session as BoundSession & LogSession;
+
+/** A log derives all that follows from a step at its end. */
+function endStep(host: Host, account: Account): void {
+  if (account.log === undefined) return;
+  settleLog(account.log);
+  host.ports.settled?.(account);
 }
 
 function takeTimer(host: AccountHost, session: BoundSession, timer: TimerKind): void {
@@ -115,7 +133,20 @@ function note<H extends Host, Subject extends object, Event extends EventObject>
   rule: (host: H, subject: Subject, event: Event) => void,
 ): void {
   if (host.steps.account === account) rule(host, subject, event);
-  else host.steps.run(account, event, rule.bind(undefined, host, subject, event), subject);
+  else host.steps.run(account, event, () => (rule(host, subject, event), endStep(host, account)), subject);
+}
+
+/** Advances the log of an account by one event.
+ *  @returns the event's answer, unless it has to wait for the step of another account */
+export function noteLog(host: Host, account: Account, event: LogEvent): ReturnType<typeof takeLogEvent> {
+  const log = account.log as Inbox;
+  if (host.steps.account === account) return takeLogEvent(log, event);
+  const step = (): ReturnType<typeof takeLogEvent> => {
+    const answer = takeLogEvent(log, event);
+    endStep(host, account);
+    return answer;
+  };
+  return host.steps.run(account, event, step);
 }
 
 /** Tells an account what concerns all its messages. */

@@ -1,5 +1,7 @@
 /** What every host keeps of a session: the states of its machines, and what these mean. Only the steps of its account
  *  change them. Not here: its names, queues and cursor, which each host adds. @module */
+import type { Reader } from '../inbox/state.ts';
+import { lags } from '../inbox/writer.ts';
 import { stepDelivery } from '../messages/delivery.ts';
 import type { Parcel } from '../messages/entry.ts';
 import type { EarlyMessages } from '../messages/host.ts';
@@ -17,6 +19,12 @@ export abstract class SessionBase<P extends Parcel, Written> extends ResourceRec
   /** What its transport has yet to confirm. Made when it is first needed, since most clients acknowledge. */
   socket: SocketQueue<P> | undefined;
 
+  /** Where the account's inbox is a log: its view of that, and its states when the log last looked (log.ts). */
+  reader: Reader | undefined;
+  followed: Pick<this, 'presence' | 'route' | 'isStalled'> | undefined;
+
+  /** How its connection has ended, once no receipt can come any more. It counts when the route has closed. */
+  abstract readonly lineEnd: 'orderly' | 'reset' | 'silence' | undefined;
   /** Its client acknowledges what it gets (XEP-0198). */
   abstract readonly acknowledges: boolean;
   /** Its stream is lost, and may be resumed. */
@@ -26,14 +34,19 @@ export abstract class SessionBase<P extends Parcel, Written> extends ResourceRec
     return this.route.hasTag('closed');
   }
 
-  /** Its delivery machine or its login machine holds stanzas back. */
+  /** Neither its delivery machine nor its login machine holds stanzas back. */
+  get canWrite(): boolean {
+    return !this.delivery.hasTag('holdsBack') && (this.early === undefined || !this.login.hasTag('holdsBack'));
+  }
+
+  /** A new stanza would have to wait. */
   get isHeldBack(): boolean {
-    return this.delivery.hasTag('holdsBack') || (this.early !== undefined && this.login.hasTag('holdsBack'));
+    return !this.canWrite || (this.reader !== undefined && lags(this.reader));
   }
 
   /** It is in the wait of DESIGN D17. */
   get isWaiting(): boolean {
-    return this.delivery.hasTag('waiting');
+    return (this.reader?.state ?? this.delivery).hasTag('waiting');
   }
 
   /** The delivery machine knows that its socket takes no more. */

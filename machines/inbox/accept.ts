@@ -5,7 +5,7 @@ import type { Reach } from '../whether.ts';
 import { chosenIn } from '../which.ts';
 import { admits, holds } from './choice.ts';
 import { addCopy, enqueue } from './copies.ts';
-import type { Entry, Inbox, Reader, Session, Traits } from './state.ts';
+import type { Copy, Entry, Inbox, Reader, Session, Traits } from './state.ts';
 import { endWait, noteChanged, noteUnsaved } from './steps.ts';
 
 /** Whether too many messages wait. Only those count that no session holds, since its queue has a limit of its own. A
@@ -13,7 +13,7 @@ import { endWait, noteChanged, noteUnsaved } from './steps.ts';
  *  @param factor 2 if a session takes the message */
 function isFull({ needs, held, heldOfRooms, ports }: Inbox, { room }: Traits, factor: number): boolean {
   const [{ open, ofRooms }, { waiting }] = [needs, ports.limits];
-  const limit = factor * (room === 'event' ? Math.ceil(waiting / 2) : waiting);
+  const limit = Math.max(factor * (room === 'event' ? Math.ceil(waiting / 2) : waiting), factor - 1);
   if (room === 'invitation' || open.size - held < limit) return false;
   if (room === 'event') return true;
   return open.difference(ofRooms.event).difference(ofRooms.invitation).size - (held - heldOfRooms) >= limit;
@@ -45,16 +45,16 @@ export function acceptMessage(inbox: Inbox, entry: Entry, reach: Reach<Session>)
   for (const reader of inbox.readers) {
     const { session } = reader;
     const isCopied = !session.isDraining && ports.isCopiedTo(session, entry) && admits(reader, entry);
-    if (isCopied || chosen.includes(session))
-      give(reader, entry, reach.reach === 'route' && reach.route === session, isCopied);
+    if (chosen.includes(session)) give(reader, entry, reach.reach === 'route' ? 'named' : 'chosen', isCopied);
+    else if (isCopied) give(reader, entry, 'copied', true);
   }
   inbox.toOffer.push(entry);
   if (entry.copies.length === 0) inbox.toCollect.push(entry);
   return true;
 }
 
-function give(reader: Reader, entry: Entry, isOwn: boolean, isCopied: boolean): void {
-  enqueue(addCopy(reader, entry, isOwn, isCopied));
+function give(reader: Reader, entry: Entry, reason: Copy['reason'], isCopied = false): void {
+  enqueue(addCopy(reader, entry, reason, isCopied));
   endWait(reader);
 }
 
@@ -68,7 +68,7 @@ export function acceptAgain(reader: Reader, position: number, stanza: Entry): bo
   if (holds(reader, entry) || inbox.needs.hasHad(session.resourcepart, position) || !admits(reader, entry))
     return false;
   inbox.entries.set(position, entry);
-  give(reader, entry, true, false);
+  give(reader, entry, 'named');
   inbox.toOffer.push(entry);
   return true;
 }
@@ -76,7 +76,7 @@ export function acceptAgain(reader: Reader, position: number, stanza: Entry): bo
 /** Queues another sender's presence or iq for one session. The server's own answers need no place in the log. */
 export function acceptStanza(reader: Reader, entry: Entry): void {
   append(reader.inbox, entry, false);
-  enqueue(addCopy(reader, entry, true, false));
+  enqueue(addCopy(reader, entry, 'named'));
 }
 
 /** The archive has answered. If it has not taken the message, the next save has its text. */

@@ -7,6 +7,10 @@ import type { Entry, Inbox, Reader, Session } from './state.ts';
 /** A negative priority doesn't count, so that the messages stay for a client that wants them (decision 0022). */
 export const isAvailable = (session: Session): boolean => session.isAvailable && !session.hasOptedOut;
 
+/** Whether the session's receipts end messages for the user, and don't set them aside (DESIGN D10). */
+export const endsMessages = ({ inbox, session }: Reader): boolean =>
+  isAvailable(session) || !inbox.ports.limits.setsAside;
+
 export const isAway = (session: Session): boolean => session.isDetached || session.isStalled;
 
 export const admits = ({ inbox, session }: Reader, entry: Entry): boolean =>
@@ -43,8 +47,8 @@ export function isChosenFor(reader: Reader, position: number, entry: Entry | und
  *  conversation to a device that was there all along. */
 const isReservedFrom = ({ since }: Reader, { copies, position }: Entry): boolean =>
   copies.some(
-    ({ isOwn, stage, reader: { session } }) =>
-      isOwn
+    ({ reason, stage, reader: { session } }) =>
+      reason === 'named'
       && stage !== 'confirmed'
       && !session.isDraining
       && !session.isStalled

@@ -7,12 +7,19 @@ import type { Cite } from '../engine/step.ts';
 
 /** What happens to a ledger in memory. */
 export type LedgerEvent =
-  { readonly type: 'ledger.changed' } | { readonly type: 'save.confirmed' } | { readonly type: 'save.failed' };
+  | { readonly type: 'ledger.changed' }
+  /** The sender of an unsaved text waits for its acknowledgement. */
+  | { readonly type: 'sender.waiting' }
+  /** No receipt is to be expected: no session is eligible, or the host is leaving. */
+  | { readonly type: 'save.wanted' }
+  | { readonly type: 'save.confirmed' }
+  | { readonly type: 'save.failed' };
 
 const saves = { spec: 'DESIGN D33' } as const;
 const fails = { spec: ['XEP-0198 §4', 'DESIGN D15'] } as const;
 
-const onFailure = { target: 'changed', meta: fails, actions: 'returnUnsaved' } as const;
+const onDue = { target: 'saving', meta: saves, actions: 'save' } as const;
+const onFailure = { target: 'failed', meta: fails, actions: 'returnUnsaved' } as const;
 
 /** The statechart; {@link stepLedger} advances it. */
 export const ledgerMachine = setup({
@@ -23,7 +30,7 @@ export const ledgerMachine = setup({
     /** If no session is left, bounce the unreceived messages that the store lacks. */
     returnUnsaved: () => {},
   },
-  delays: { saveDelay: 500 },
+  delays: { saveDelay: 500, senderDelay: 20 },
 }).createMachine({
   id: 'ledger',
   initial: 'saved',
@@ -38,7 +45,21 @@ export const ledgerMachine = setup({
       tags: 'changed',
       description: 'Changes gather for the next save. A crash would repeat the messages that were received meanwhile.',
       meta: saves,
-      after: { saveDelay: { target: 'saving', meta: saves, actions: 'save' } },
+      on: { 'sender.waiting': { target: 'awaited', meta: fails }, 'save.wanted': onDue },
+      after: { saveDelay: onDue },
+    },
+    awaited: {
+      tags: 'changed',
+      description: 'A sender waits. A near client may still receive the message, which spares the store its text.',
+      meta: fails,
+      on: { 'save.wanted': onDue },
+      after: { senderDelay: onDue },
+    },
+    failed: {
+      tags: 'changed',
+      description: 'The store has failed, and is asked again after a pause.',
+      meta: fails,
+      after: { saveDelay: onDue },
     },
     saving: {
       description: 'The store is asked to keep the ledger.',

@@ -1,8 +1,8 @@
 /** Receipts, and taking them back. An acknowledgement is certain. The kernel's confirmation is in doubt until the
  *  client gives a sign of life well after it, because the line may be dead. Spec: XEP-0198 §4, DESIGN D10, D16, D22,
  *  D33. Not here: what a receipt makes of a message (message.ts). @module */
-import { isAvailable } from './choice.ts';
-import { removeCopy } from './copies.ts';
+import { endsMessages, isAvailable } from './choice.ts';
+import { removeCopy, setStage } from './copies.ts';
 import { isStorable } from './needs.ts';
 import { RangeSet } from './range-set.ts';
 import type { Copy, Inbox, Reader } from './state.ts';
@@ -74,7 +74,7 @@ export function confirmCopy(copy: Copy): void {
     else if (!isCertain) doubt(reader, position);
   }
   if (login === undefined) return removeCopy(copy);
-  copy.stage = 'confirmed';
+  setStage(copy, 'confirmed');
   login.push(copy);
   inbox.toCollect.push(entry);
 }
@@ -118,7 +118,7 @@ export function trust(reader: Reader): void {
 /** A client has removed stored messages that it has fetched (XEP-0013 §2.5). */
 export function removeFetched(reader: Reader, positions: Iterable<number>): void {
   for (const position of positions)
-    if (receive(reader, position, isAvailable(reader.session), false)) makeCertain(reader, position);
+    if (receive(reader, position, endsMessages(reader), false)) makeCertain(reader, position);
   reader.inbox.isChoiceDue = true;
 }
 

@@ -1,7 +1,8 @@
 /** What the life of a session changes in its account's log. Spec: XEP-0198 §5, XEP-0013 §2.2, DESIGN D5, D17, D22,
  *  D33. @module */
-import { holds, isAvailable, isAway, isPassedOver } from './choice.ts';
-import { copiesOf, enqueue, isUnsent, removeCopy } from './copies.ts';
+import { admits, holds, isAvailable, isAway, isPassedOver } from './choice.ts';
+import { copiesOf, enqueue, isUnsent, removeCopy, setStage } from './copies.ts';
+import { isStorable } from './needs.ts';
 import { RangeSet } from './range-set.ts';
 import { stepReader } from './reader.ts';
 import { endLogin, noteSignOfLife, passMargin, reopen } from './receipts.ts';
@@ -19,9 +20,9 @@ export function bindReader(inbox: Inbox, session: Session, isInDoubt: boolean): 
 }
 
 /** Whether a session gives back a copy that is not written yet. */
-function givesBack({ reader: { session }, entry, isOwn, isCopied }: Copy): boolean {
+function givesBack({ reader: { session }, entry, reason, isCopied }: Copy): boolean {
   if (session.isDraining) return session.isClosed || entry.traits.routingType !== undefined;
-  return session.hasOptedOut && !isOwn && !isCopied;
+  return session.hasOptedOut && reason !== 'named' && !isCopied;
 }
 
 /** Call this after a change of a session's presence or route, or of whether it stalls. */
@@ -58,15 +59,14 @@ function forgetHidden({ readers }: Inbox): void {
 function withdrawLogin(reader: Reader, copies: readonly Copy[]): void {
   reopen(reader);
   reader.login = [];
-  for (const copy of copies) copy.stage = 'sent';
+  for (const copy of copies) setStage(copy, 'sent');
   reader.uncounted = reader.uncounted.concat(copies);
 }
 
 /** The session has another privacy list. That hides messages, and takes none out of its queue. */
 export function noteFilterChanged(reader: Reader): void {
   for (const copy of copiesOf(reader).filter(isUnsent)) {
-    if (copy.stage === 'queued') reader.queue.delete(copy);
-    copy.stage = 'held';
+    setStage(copy, 'held');
     enqueue(copy);
   }
   forgetHidden(reader.inbox);
@@ -80,10 +80,25 @@ export function repeatLogin(reader: Reader): void {
   reopen(reader);
   reader.login = [];
   for (const copy of copiesOf(reader)) {
-    if (!isUnsent(copy)) copy.stage = 'held';
+    if (!isUnsent(copy)) copy.repeats += 1;
+    setStage(copy, 'held');
     enqueue(copy);
   }
   reader.inbox.isChoiceDue = true;
+}
+
+/** A written copy will not reach its client: the session has ended, its queue has discarded the copy, or its filter
+ *  denies that now. */
+export function loseCopy(copy: Copy): void {
+  const { reader, entry, position } = copy;
+  const { inbox, session } = reader;
+  if (!session.isDraining && !admits(reader, entry)) return setStage(copy, 'held');
+  removeCopy(copy);
+  inbox.toOffer.push(entry);
+  if (session.isDraining) return;
+  // The session would be given the message again at once.
+  if (isStorable(position)) reader.hidden.add(position);
+  else if (entry.copies.length === 0) inbox.needs.advance(position, { type: 'sessions.gone' });
 }
 
 /** The session's socket is gone. After an orderly end, call `trust` first.

@@ -114,6 +114,7 @@ function collect(inbox: Inbox, entry: Entry): void {
     for (const reader of readers)
       if (!admits(reader, entry) || !isChosenFor(reader, position, entry)) reader.hidden.add(position);
   entries.delete(position);
+  inbox.ports.left(entry);
 }
 
 /** Keeps count of the open messages that sessions hold. */

@@ -49,6 +49,8 @@ export class Entry {
   /** It is open and a session holds it, so it doesn't count against the limit. */
   isHeld = false;
   copies: readonly Copy[] = [];
+  /** In the host's unit, for its limits. It must not change. */
+  size = 1;
 
   constructor(traits: Traits, senders: readonly string[], address: string | undefined, isArchived: boolean) {
     this.traits = traits;
@@ -64,9 +66,12 @@ export interface Copy {
   readonly entry: Entry;
   readonly reader: Reader;
   /** `held` is blocked, or hidden by the session's filter. Only a login keeps a copy that is `confirmed`. */
-  stage: 'held' | 'queued' | 'sent' | 'confirmed';
-  /** The stanza names the session, which so reserves it. */
-  readonly isOwn: boolean;
+  stage: 'held' | 'queued' | 'sent' | 'confirmed' | 'gone';
+  /** The stanza names the session, which so reserves it; presence has chosen the session; the session only gets a
+   *  carbon; or it takes an earlier message. */
+  readonly reason: 'named' | 'chosen' | 'copied' | 'earlier';
+  /** How often it was written before, to a client that was deaf. */
+  repeats: number;
   /** The session has carbons, or is in the room, so it gets the message at any priority. */
   readonly isCopied: boolean;
   /** Its client had opted out at the write, so its receipt takes nothing from the others. */
@@ -85,8 +90,9 @@ export class Reader {
   hadOptedOut = false;
   rank = '';
 
-  /** The copies that it was chosen for, and that may be written. */
-  queue = new PositionQueue<Copy>();
+  /** The copies that it was chosen for, and that may be written; and the size of all that are not written yet. */
+  readonly queue = new PositionQueue<Copy>();
+  unsentSize = 0;
   /** The whole positions that it has not been tested for since they, or the sessions, have changed. */
   untested = new RangeSet();
   /** The same for the entries that no range tells of: those that are never stored, and those that name it. */
@@ -114,6 +120,8 @@ export class Reader {
   hasMarginTimer = false;
   /** While its login is in doubt (DESIGN D22), all copies that the kernel has confirmed. */
   login: Copy[] | undefined;
+  /** Its client has sent an element during that login, and has not enabled acknowledgements. */
+  isListening = false;
   /** Such copies after the line was lost. The first acknowledgement covers them. */
   uncounted: Copy[] = [];
 
@@ -134,7 +142,7 @@ export interface Save {
   readonly lasting: Ranges;
 }
 
-export type InboxTimer = 'saveDelay' | 'readTimeout' | 'storeRetry';
+export type InboxTimer = 'saveDelay' | 'senderDelay' | 'readTimeout' | 'storeRetry';
 /** `margin` is how long a write may travel after the kernel has confirmed it. */
 export type ReaderTimer = 'offlineWait' | 'offlineWaitLimit' | 'margin';
 
@@ -145,6 +153,8 @@ export interface Limits {
   readonly names: number;
   /** How many texts are read at a time. */
   readonly page: number;
+  /** Otherwise a client without presence uses a message up. */
+  readonly setsAside: boolean;
 }
 
 /** All that the rules ask of a host. Only `write` may call back, and only with receipts. */
@@ -152,6 +162,8 @@ export interface Ports {
   readonly limits: Limits;
   /** Whether a session's socket, window and login take another stanza. A draining session is not asked. */
   canWrite(session: Session): boolean;
+  /** Whether it also takes an earlier message, of which there may be far more than a session can hold. */
+  canCatchUp(session: Session): boolean;
   /** Tests a message against the session's own privacy list; undefined if it has none. */
   filterOf(session: Session): ((entry: Entry) => boolean) | undefined;
   /** Whether a session gets a new message at any priority: as a carbon, or as an occupant of its room. */
@@ -164,6 +176,8 @@ export interface Ports {
   save(inbox: Inbox, save: Save): void;
   /** A crash can't lose a message any more: it is archived, saved, or needed by nobody. A reopening repeats this. */
   secured(entry: Entry): void;
+  /** A stanza has left memory. If somebody still needs it, the store has it. */
+  left(entry: Entry): void;
   /** Bounces a message that the store has refused. */
   returnToSender(entry: Entry): void;
   /** Reports set-aside messages, or a resourcepart's receipts, that the ledger has no room for. */

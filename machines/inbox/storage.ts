@@ -1,6 +1,7 @@
 /** A log's dealings with its store: the saves of its ledger with their bounds, and the texts that come and go. The
  *  store must take an account's requests in their order. Spec: DESIGN D10, D15, D33. Not here: when a save or a read
  *  is due (ledger.ts, texts.ts). @module */
+import type { TimerEvent } from '../engine/step.ts';
 import { isUnsent, removeCopy } from './copies.ts';
 import type { LedgerRecord } from './needs.ts';
 import { RangeSet } from './range-set.ts';
@@ -101,15 +102,23 @@ export function loseText(inbox: Inbox, position: number): void {
   if (entry === undefined) return;
   secure(inbox, entry);
   for (const copy of entry.copies) if (isUnsent(copy) || copy.stage === 'confirmed') removeCopy(copy);
-  if (entry.text !== 'archiving') inbox.entries.delete(position);
   inbox.toCollect.push(entry);
+  if (entry.text === 'archiving') return;
+  inbox.entries.delete(position);
+  inbox.ports.left(entry);
 }
 
 export function expireInbox(inbox: Inbox, timer: InboxTimer): void {
-  const event = eventOf(timer, timer === 'saveDelay' ? inbox.ledger : inbox.texts);
+  const isOfLedger = timer === 'saveDelay' || timer === 'senderDelay';
+  const event = eventOf(timer, isOfLedger ? inbox.ledger : inbox.texts);
   if (event === undefined) return;
-  if (timer !== 'saveDelay') advanceTexts(inbox, event);
-  else if (advanceLedger(inbox, event) === 'save') save(inbox);
+  if (isOfLedger) hasten(inbox, event);
+  else advanceTexts(inbox, event);
+}
+
+/** Brings the next save forward, if one is due. */
+export function hasten(inbox: Inbox, event: { readonly type: 'save.wanted' | 'sender.waiting' } | TimerEvent): void {
+  if (advanceLedger(inbox, event) === 'save') save(inbox);
 }
 
 /** Whether an inbox may leave memory. */

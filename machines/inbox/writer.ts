@@ -1,7 +1,7 @@
 /** The only writer of a log. It writes the lowest position that is due to a session, unless that is blocked. Spec:
  *  RFC 6120 §10.1, DESIGN D8, D19, D28, D33. Not here: what is due (choice.ts). @module */
-import { findDue, isAvailable, isDue } from './choice.ts';
-import { addCopy } from './copies.ts';
+import { endsMessages, findDue, isDue } from './choice.ts';
+import { addCopy, setStage } from './copies.ts';
 import { isStorable } from './needs.ts';
 import { RangeSet } from './range-set.ts';
 import type { Copy, Entry, Reader } from './state.ts';
@@ -51,15 +51,17 @@ function readPage(reader: Reader, first: number): void {
 }
 
 function nextFor(reader: Reader): Copy | undefined {
-  const { inbox, queue, state } = reader;
+  const { inbox, session, queue, state } = reader;
   const [queued, earlier] = [queue.first, state.hasTag('takesEarlier') ? firstEarlier(reader) : Infinity];
-  if (earlier >= (queued?.position ?? Infinity)) {
-    if (queued !== undefined) queue.delete(queued);
-    return queued;
-  }
+  if (earlier >= (queued?.position ?? Infinity)) return queued;
+  if (!inbox.ports.canCatchUp(session)) return undefined;
   const entry = inbox.entries.get(earlier);
-  return entry === undefined ? void readPage(reader, earlier) : addCopy(reader, entry, false, false);
+  return entry === undefined ? void readPage(reader, earlier) : addCopy(reader, entry, 'earlier');
 }
+
+/** Whether a new stanza for a session would have to wait behind another. It is exact once a step has ended. */
+export const lags = ({ queue, state, untested, offered }: Reader): boolean =>
+  queue.first !== undefined || (state.hasTag('takesEarlier') && (untested.size > 0 || offered.first !== undefined));
 
 /** Writes to a session all that it is due, and has room for. */
 export function pump(reader: Reader): void {
@@ -67,10 +69,10 @@ export function pump(reader: Reader): void {
   while (session.isDraining || inbox.ports.canWrite(session)) {
     const copy = nextFor(reader);
     if (copy === undefined) return;
-    const mayBeAside = !copy.isOwn && isStorable(copy.position);
-    copy.stage = 'sent';
+    const mayBeAside = copy.reason !== 'named' && isStorable(copy.position);
+    setStage(copy, 'sent');
     copy.isSpare = mayBeAside && session.hasOptedOut;
-    copy.isFinal = !mayBeAside || isAvailable(session);
+    copy.isFinal = !mayBeAside || (endsMessages(reader) && !copy.isSpare);
     if (mayBeAside && !copy.isSpare) {
       // With its first message, a resourcepart goes on to the set-aside ones behind that.
       if (reader.place === 0 && inbox.needs.aside.last > copy.position) rewind(reader);

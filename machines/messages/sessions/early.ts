@@ -2,6 +2,8 @@
  *  be deaf. They are settled like any others, since a client may stay silent for ever. If the login later shows that
  *  they were missed, their receipts are withdrawn or they enter the inbox again, so another client may get one twice.
  *  Spec: DESIGN D16, D22. Not here: the states (login.ts). @module */
+import { followLogin } from '../../account/log.ts';
+import type { LogSession } from '../../account/log.ts';
 import { delaysIn, runsIn } from '../../engine/delays.ts';
 import type { TimerEvent } from '../../engine/step.ts';
 import { releaseBeforeStored, schedule } from '../order/held.ts';
@@ -36,7 +38,9 @@ export function advanceLogin(host: Host, session: Session, event: LoginEvent | T
   if (early === undefined) return false;
   host.steps.assertRunning(session.account);
   const { state, effects, ignored } = host.transit('login', session.jid, stepLogin, session.login, event);
+  const before = session.login;
   session.login = state;
+  if (session.reader !== undefined) followLogin(session as Session & LogSession, before, event.type);
   if (state.hasTag('complete')) session.early = undefined;
   for (const effect of effects) {
     if (effect.type === 'writeAgain') writeAgain(host, session, early);

@@ -12,7 +12,7 @@ import { stepStall } from '../stall.ts';
 import type { StallEvent } from '../stall.ts';
 import { advanceDelivery } from '../stored.ts';
 
-const isCopy = (parcel: Parcel): parcel is Copy => parcel.entry !== undefined;
+const isCopy = (parcel: Parcel): parcel is Copy => parcel.entry !== undefined && 'session' in parcel;
 
 function advanceStall(host: Host, { socket, account, isClosed, jid }: Session, event: StallEvent): void {
   if (socket === undefined) return;

@@ -93,12 +93,16 @@ class Host implements Ports {
   #save: Save | undefined;
 
   constructor(limit: number) {
-    this.limits = { waiting: limit, names: NAMES, page: PAGE };
+    this.limits = { waiting: limit, names: NAMES, page: PAGE, setsAside: true };
   }
 
   canWrite(login: Login): boolean {
     return login.link === 'open' && login.sent.length + (this.#readers.get(login)?.uncounted.length ?? 0) < WINDOW;
   }
+  canCatchUp(): boolean {
+    return true;
+  }
+  left(): void {}
   filterOf({ denies }: Login): ReturnType<Ports['filterOf']> {
     return denies.length === 0 ? undefined : ({ senders: [from = ''] }) => !denies.includes(from);
   }

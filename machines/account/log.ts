@@ -1,0 +1,133 @@
+/** Joins an account's log to the machines of its sessions, and takes the events that a host has for the log. Spec:
+ *  DESIGN D18, D21, D22, D33. Not here: the rules (../inbox/), when an event is a step of its own (advance.ts).
+ *  @module */
+import { acceptAgain, acceptMessage, takeArchived } from '../inbox/accept.ts';
+import type { RangeSet } from '../inbox/range-set.ts';
+import { acknowledgeCopy, confirmCopy, endLogin, noteSignOfLife, removeFetched, trust } from '../inbox/receipts.ts';
+import { bindReader, closeReader, expireReader, loseCopy, noteFilterChanged } from '../inbox/sessions.ts';
+import { beginFetching, noteSessionChanged, repeatLogin } from '../inbox/sessions.ts';
+import { settle } from '../inbox/settle.ts';
+import type { Copy, Entry, Inbox, InboxTimer, Reader, ReaderTimer, Save, Session } from '../inbox/state.ts';
+import { advanceReader } from '../inbox/steps.ts';
+import { expireInbox, hasten, loseText, takeSaved, takeTexts } from '../inbox/storage.ts';
+import { pump } from '../inbox/writer.ts';
+import type { Reach } from '../whether.ts';
+import type { SessionBase } from './session-base.ts';
+
+/** How a connection has ended: with a closing tag or a FIN, with a reset, or without any sign. */
+export type LineEnd = 'orderly' | 'reset' | 'silence';
+
+/** A session as each host keeps it. */
+export type LogSession = Session
+  & Pick<SessionBase<never, never>, 'reader' | 'login' | 'presence' | 'route' | 'lineEnd' | 'followed'>;
+
+export type LogEvent =
+  /** `acceptMessage` and `acceptAgain` answer whether they have taken the stanza. */
+  | { readonly type: 'message.accepted'; readonly entry: Entry; readonly reach: Reach<Session> }
+  | { readonly type: 'stanza.repeated'; readonly entry: Entry; readonly reader: Reader; readonly position: number }
+  | { readonly type: 'archive.answered'; readonly entry: Entry; readonly isArchived: boolean }
+  /** The receipt of a written copy. `copy.confirmed` is only the kernel's. */
+  | { readonly type: 'copy.acknowledged' | 'copy.confirmed' | 'copy.lost'; readonly copy: Copy }
+  | { readonly type: 'read.answered'; readonly positions: RangeSet; readonly found: readonly Entry[] | undefined }
+  | { readonly type: 'save.answered'; readonly save: Save; readonly isDone: boolean }
+  | { readonly type: 'save.wanted' | 'sender.waiting' }
+  /** These have expired, or were removed. */
+  | { readonly type: 'texts.lost'; readonly positions: Iterable<number> }
+  | { readonly type: 'timer.expired'; readonly timer: InboxTimer | ReaderTimer; readonly reader?: Reader | undefined }
+  /** `element.received` is a sign of life, and `request.received` a request other than a ping. */
+  | { readonly type: 'element.received' | 'request.received' | 'filter.changed'; readonly reader: Reader }
+  /** `fetch.requested` answers with the positions that the client sees (XEP-0013). */
+  | { readonly type: 'fetch.requested'; readonly reader: Reader }
+  | { readonly type: 'fetch.removed'; readonly reader: Reader; readonly positions: Iterable<number> }
+  /** A session may take more, or its line has ended. */
+  | { readonly type: 'log.unblocked' };
+
+export function takeLogEvent(log: Inbox, event: LogEvent): boolean | RangeSet | void {
+  switch (event.type) {
+    case 'message.accepted':
+      return acceptMessage(log, event.entry, event.reach);
+    case 'stanza.repeated':
+      return acceptAgain(event.reader, event.position, event.entry);
+    case 'archive.answered':
+      return takeArchived(log, event.entry, event.isArchived);
+    case 'copy.acknowledged':
+      return acknowledgeCopy(event.copy);
+    case 'copy.confirmed':
+      return confirmCopy(event.copy);
+    case 'copy.lost':
+      return loseCopy(event.copy);
+    case 'read.answered':
+      return takeTexts(log, event.positions, event.found);
+    case 'save.answered':
+      return takeSaved(log, event.save, event.isDone);
+    case 'save.wanted':
+    case 'sender.waiting':
+      return hasten(log, { type: event.type });
+    case 'texts.lost':
+      for (const position of event.positions) loseText(log, position);
+      return;
+    case 'timer.expired':
+      if (event.reader === undefined) return expireInbox(log, event.timer as InboxTimer);
+      return expireReader(event.reader, event.timer as ReaderTimer);
+    case 'element.received':
+      return noteSignOfLife(event.reader);
+    case 'request.received':
+      return advanceReader(event.reader, { type: event.type });
+    case 'filter.changed':
+      return noteFilterChanged(event.reader);
+    case 'fetch.requested':
+      return beginFetching(event.reader);
+    case 'fetch.removed':
+      return removeFetched(event.reader, event.positions);
+    case 'log.unblocked':
+      return;
+  }
+}
+
+/** @param isInDoubt the client has bound by an iq, and may be deaf until its login is over */
+export function joinLog(log: Inbox, session: LogSession, isInDoubt: boolean): void {
+  session.reader = bindReader(log, session, isInDoubt);
+}
+
+/** Follows a step of a session's login machine.
+ *  @param before its state before the event */
+export function followLogin({ reader, login }: LogSession, before: LogSession['login'], cause: string): void {
+  if (reader === undefined || login === before) return;
+  if (cause === 'session.requested') return repeatLogin(reader);
+  // A client that has spoken hears its messages, so only a silent end of its line takes them back.
+  reader.isListening =
+    !(login.hasTag('complete') ? before : login).hasTag('awaitsElement') && !before.hasTag('awaitsAck');
+  // The end of the line decides about a login whose session has ended.
+  if (!login.hasTag('complete') || cause === 'session.ended') return;
+  if (before.hasTag('awaitsAck')) trust(reader);
+  else endLogin(reader);
+}
+
+/** A client has acknowledged something, and so has read all that was written before `<enabled/>`. */
+export function followAcknowledgement({ reader, login }: LogSession): void {
+  if (reader !== undefined && !login.hasTag('awaitsAck')) trust(reader);
+}
+
+/** Writes the presence and iq that wait for a session whose route has begun to drain. */
+export function flush(reader: Reader): void {
+  noteSessionChanged(reader);
+  pump(reader);
+}
+
+/** Tells a log what has changed in its sessions, and has it write all that is due. Each step ends with this. */
+export function settleLog(log: Inbox): void {
+  for (const reader of log.readers) {
+    const session = reader.session as LogSession;
+    const { presence, route, isStalled, followed } = session;
+    if (followed?.presence !== presence || followed.route !== route || followed.isStalled !== isStalled) {
+      session.followed = { presence, route, isStalled };
+      noteSessionChanged(reader);
+    }
+    const end = reader.state.hasTag('ended') && session.isClosed ? session.lineEnd : undefined;
+    if (end === undefined) continue;
+    if (end === 'orderly') trust(reader);
+    else if (end === 'reset' && reader.isListening) endLogin(reader);
+    closeReader(reader, end === 'silence');
+  }
+  settle(log);
+}
