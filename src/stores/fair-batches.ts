@@ -12,6 +12,8 @@ import { accountsIn } from '../core/store/shared-operations.ts';
  *  their requests into one batch. */
 const roomList = 'list of rooms';
 
+const textsOf = ({ room }: { readonly room?: string | undefined }): string => `texts of ${room}`;
+
 /** The accounts and rooms whose data a request reads or changes; the first is the one whose turn it takes. Undefined
  *  where that may be anybody's: such a request overtakes nothing, and nothing overtakes it.
  *  @internal */
@@ -22,6 +24,12 @@ export function ownersOf(request: StoreRequest): readonly string[] | undefined {
   switch (request.op) {
     case 'archive.append':
       return ownersOfEntries(request.entries);
+    case 'inbox.save':
+      // An erasure must find the shared texts that an earlier save brings.
+      return [
+        request.account,
+        ...new Set(request.texts.flatMap((text) => ('shared' in text ? textsOf(text.shared) : []))),
+      ];
     case 'item.last':
       return request.reader === undefined ? request.owners : [request.reader, ...request.owners];
     case 'room.remove':
@@ -51,7 +59,7 @@ function ownersOfShared(request: {
 }): readonly string[] | undefined {
   if (request.op === 'missed.writeAll') return accountsIn(request);
   if (request.op !== 'offline.share' && request.op !== 'text.find' && request.op !== 'text.replace') return undefined;
-  const [texts, accounts] = [`texts of ${request.room}`, accountsIn(request) ?? []];
+  const [texts, accounts] = [textsOf(request), accountsIn(request) ?? []];
   return accounts.length === 1 ? [...accounts, texts] : [texts].concat(accounts);
 }
 
@@ -74,13 +82,13 @@ export function activityOf({ op }: StoreRequest): Activity | undefined {
   return op === 'archive.append' ? 'chat' : undefined;
 }
 
-/** A write for so many accounts takes about as long as an ordinary request. */
+/** A write for so many accounts, or of so many texts, takes about as long as an ordinary request. */
 const accountsPerRequest = 16;
 
 /** For how many ordinary requests one counts in a batch.
  *  @internal */
 export const weightOf = (request: StoreRequest): number =>
-  Math.ceil((accountsIn(request)?.length || 1) / accountsPerRequest);
+  Math.ceil(((request.op === 'inbox.save' ? request.texts : accountsIn(request))?.length || 1) / accountsPerRequest);
 
 /** The most accounts that are remembered to log in, since a stranger can try any number of names. */
 const mostLogins = 100_000;

@@ -2,7 +2,7 @@
  *  store; what the operations mean is said in core/store/store.ts. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { NodeRecord } from '../core/store/node-operations.ts';
-import type { OfflineMessage, OfflinePage, StoreOperation, StoreOperations, StoreReply } from '../core/store/store.ts';
+import type { OfflineMessage, StoreOperation, StoreOperations, StoreReply } from '../core/store/store.ts';
 
 /** A total table of the operations.
  *  @internal */
@@ -43,6 +43,9 @@ export const isWrite: Readonly<Record<StoreOperation, boolean>> = {
   'offline.find': false,
   'offline.replace': true,
   'offline.share': true,
+  'inbox.load': false,
+  'inbox.read': false,
+  'inbox.save': true,
   'text.find': false,
   'text.replace': true,
   'document.read': false,
@@ -92,8 +95,11 @@ export const isWrite: Readonly<Record<StoreOperation, boolean>> = {
 
 /** The oldest of these messages that fit, and at least one.
  *  @internal */
-export function pageOf(messages: Iterable<OfflineMessage>, maxBytes: number): OfflinePage {
-  const page: OfflineMessage[] = [];
+export function pageOf<T extends OfflineMessage>(
+  messages: Iterable<T>,
+  maxBytes: number,
+): { readonly messages: readonly T[]; readonly more: boolean } {
+  const page: T[] = [];
   let bytes = 0;
   for (const message of messages) {
     bytes += message.xml.length;

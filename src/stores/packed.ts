@@ -10,10 +10,10 @@ import type { StoreReply, StoreRequest } from '../core/store/store.ts';
  *  @internal */
 export type Outcome<Failure = unknown> = { readonly reply: StoreReply } | { readonly error: Failure };
 
-/** A request; or the time and the text of a message, and then the owner and the peer of each of its entries, and
- *  the event of the last entry if it has one.
+/** A request; or the time and the text of a message, and then the owner and the peer of each of its entries with
+ *  its position if it has one, and the event of the last entry if it has one.
  *  @internal */
-export type PackedRequest = StoreRequest | [at: number, xml: string, ...addresses: string[]] | PackedAside;
+export type PackedRequest = StoreRequest | [at: number, xml: string, ...entries: (string | number)[]] | PackedAside;
 
 /** A request that sets a message aside, as the core makes it. */
 type PackedAside = [
@@ -41,8 +41,11 @@ export function packRequest(request: StoreRequest): PackedRequest {
   const packed: PackedRequest = [first.at, first.xml];
   for (const entry of request.entries) {
     const event = entry === request.entries.at(-1) ? entry.eventJson : undefined;
-    if (entry.at !== first.at || entry.xml !== first.xml || Object.keys(entry).length > (event ? 5 : 4)) return request;
+    const position = entry.log?.room === undefined ? entry.log?.position : undefined;
+    const fields = 4 + (event ? 1 : 0) + (position === undefined ? 0 : 1);
+    if (entry.at !== first.at || entry.xml !== first.xml || Object.keys(entry).length > fields) return request;
     packed.push(entry.owner, entry.peer);
+    if (position !== undefined) packed.push(position);
     if (event) packed.push(event);
   }
   return packed;
@@ -56,8 +59,12 @@ export function unpackRequest(packed: PackedRequest): StoreRequest {
   const entries: ArchiveEntry[] = [];
   for (let index = 2; index + 1 < packed.length; index += 2) {
     const [owner, peer] = [packed[index] as BareJid, packed[index + 1] as string];
-    const eventJson = index + 3 === packed.length ? (packed[index + 2] as string) : undefined;
-    entries.push(eventJson === undefined ? { owner, peer, at, xml } : { owner, peer, at, xml, eventJson });
+    const position = packed[index + 2];
+    const entry = typeof position === 'number' ? { owner, peer, at, xml, log: { position } } : { owner, peer, at, xml };
+    if (typeof position === 'number') index += 1;
+    entries.push(
+      index + 3 === packed.length ? Object.assign(entry, { eventJson: packed[index + 2] as string }) : entry,
+    );
   }
   return { op: 'archive.append', entries };
 }

@@ -45,8 +45,18 @@ export interface StoreVerdict {
  *  const { failure } = await checkStore(forgetful, { runs: 200, seed: 1 });
  *  failure?.fault.startsWith('{"op":"offline.append"'); // true
  *  @public */
-export async function checkStore(open: () => Store | Promise<Store>, { runs, seed }: StoreCheckOptions): Promise<StoreVerdict> {
-  const holds = fc.property(histories, async (history) => (await faultOf(await open(), history)) === undefined);
+export function checkStore(open: () => Store | Promise<Store>, options: StoreCheckOptions): Promise<StoreVerdict> {
+  return checkHistories(histories, open, options);
+}
+
+/** {@link checkStore} with other histories.
+ *  @internal */
+export async function checkHistories(
+  drawn: fc.Arbitrary<History>,
+  open: () => Store | Promise<Store>,
+  { runs, seed }: StoreCheckOptions,
+): Promise<StoreVerdict> {
+  const holds = fc.property(drawn, async (history) => (await faultOf(await open(), history)) === undefined);
   const outcome = await runProperty(holds, { numRuns: runs, seed });
   if (!outcome.failed) return { runs: outcome.numRuns, failure: undefined };
   const [requests = []] = outcome.counterexample ?? [];

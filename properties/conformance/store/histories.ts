@@ -1,7 +1,9 @@
 /** Random histories of requests. Each keeps to the operations of one topic, so that its reads meet its writes.
  *  @module */
 import * as fc from 'fast-check';
+import { isRequired } from '../../../src/core/store/probes.ts';
 import type { StoreOperation, StoreRequest } from '../../../src/core/store/store.ts';
+import { withPositions } from './log-requests.ts';
 import { credentials, listing, roomRecord } from './records.ts';
 import { addresses, entryWithEvent, largeRoom, parameters, position, positions } from './requests.ts';
 import { usualAccount, usualNode, usualRoom } from './requests.ts';
@@ -31,6 +33,15 @@ const thrice = (op: StoreOperation): readonly StoreOperation[] => [op, op, op];
 const account = usualAccount;
 const whole = { isLast: false, limit: 99, maxLength: 9_999 };
 const readOffline = { op: 'offline.read', account, maxBytes: 9_999, after: 0 } as const;
+
+/** No account is removed, since a store chooses where the positions of a new one begin. */
+const log: Topic = {
+  own: /^inbox\./,
+  others: /^(offline\.|text\.|account\.(create|page)|room\.(write|remove)|archive\.(expire|replace))/,
+  first: [...thrice('offline.append'), 'offline.share', 'archive.append', readOffline],
+  last: [{ op: 'account.read', account }, { op: 'inbox.load', account }, readOffline],
+  extra: requestOf('archive.append'),
+};
 
 const topics: readonly Topic[] = [
   {
@@ -87,7 +98,7 @@ const withClearing = (request: StoreRequest): readonly StoreRequest[] =>
   request.op === 'room.remove' ? [request, { op: 'archive.expire', before: 0, limit: 999 }] : [request];
 
 function historiesOf({ own, others, first, last, extra }: Topic): fc.Arbitrary<History> {
-  const isOwn = (op: string): boolean => own?.test(op) ?? !topics.some((topic) => topic.own?.test(op));
+  const isOwn = (op: string): boolean => own?.test(op) ?? ![...topics, log].some((topic) => topic.own?.test(op));
   const request = fc.oneof(
     ...operations.filter(isOwn).map((op) => ({ weight: 4, arbitrary: requestOf(op) })),
     ...operations.filter((op) => others.test(op)).map((op) => ({ weight: 1, arbitrary: requestOf(op) })),
@@ -105,4 +116,8 @@ function historiesOf({ own, others, first, last, extra }: Topic): fc.Arbitrary<H
   return fc.tuple(mostOf([...owners, ...first]), rest).map(([head, tail]) => [head, ...tail]);
 }
 
-export const histories: fc.Arbitrary<History> = fc.noBias(fc.oneof(...topics.map(historiesOf)));
+export const logHistories: fc.Arbitrary<History> = fc.noBias(historiesOf(log).map(withPositions));
+
+export const histories: fc.Arbitrary<History> = fc.noBias(
+  fc.oneof(...topics.map(historiesOf), ...(isRequired('inbox.load') ? [logHistories] : [])),
+);

@@ -8,6 +8,7 @@ import type { ItemRecord } from '../../../src/core/store/node-operations.ts';
 import { mostInRecord } from '../../../src/core/store/room-operations.ts';
 import type { StoreOperation, StoreOperations } from '../../../src/core/store/store.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
+import { logParameters } from './log-requests.ts';
 import { credentials, listing, record, roomRecord } from './records.ts';
 
 const jid = (text: string): BareJid => text as BareJid;
@@ -206,6 +207,7 @@ export const parameters: { readonly [O in StoreOperation]: fc.Arbitrary<StoreOpe
   ),
   'text.find': fc.record({ room, part }),
   'text.replace': fc.record(shared),
+  ...logParameters(account, text, shared),
 
   'room.list': fc.record({ domain }),
   'room.read': fc.record({ room: anyRoom }),

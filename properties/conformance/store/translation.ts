@@ -147,6 +147,13 @@ export class Translation {
       }));
       return [{ ...reply, messages }, expected];
     },
+    'inbox.read': (reply, expected, { account }) => {
+      const messages = reply.messages.map((message, at) => ({
+        ...message,
+        archived: this.#numbers.fit('archive', account, expected.messages[at]?.archived, message.archived),
+      }));
+      return [{ ...reply, messages }, expected];
+    },
     'offline.find': (reply, expected) => {
       const [given, wanted] = [reply, expected].map((all) =>
         all.toSorted((a, b) => a.account.localeCompare(b.account)),

@@ -19,7 +19,7 @@ export interface ArchiveEntry {
   /** The event for webhooks, which is kept if and only if the entry is. */
   readonly eventJson?: string;
   /** Its place in the account's log, which the asker has in memory (inbox-operations.ts). It never comes with `offline`.
-   *  `room` is that of the server's invitation. */
+   *  It is above all positions that the store knows of. `room` is that of the server's invitation, which is exempt. */
   readonly log?: { readonly position: number; readonly room?: BareJid };
   /** It waits for the account as well, as `offline.append` has it. Its text is kept once. With `required` the entry
    *  is not archived either when `limit` messages wait already. */

@@ -11,6 +11,7 @@ const changes: ReadonlySet<StoreRequest['op']> = new Set([
   'roster.remove',
   'offline.append',
   'offline.remove',
+  'inbox.save',
   'document.write',
   'privacy.write',
   'node.write',

@@ -1,7 +1,11 @@
 /** The requests for an account's log: data only. A message has a *position*, which is its `sequence` in the other
  *  requests. Its text is in the account's archive, or in a row of its own. One record, the *ledger*, says who needs
  *  which, and whatever lies beyond the ledger's head is unreceived. A store must take an account's requests in their
- *  order, also those that time out. Spec: DESIGN D33. Not here: the rules (machines/inbox). @module */
+ *  order, also those that time out.
+ *
+ *  The other requests for stored messages follow the ledger. An append takes the position after the account's last.
+ *  Those with `aside` need not work once an account has had a save or an entry with `log`.
+ *  Spec: DESIGN D33. Not here: the rules (machines/inbox). @module */
 import type { LedgerRecord, LoadedLedger } from '../../../machines/inbox/needs.ts';
 import type { Ranges } from '../../../machines/messages/ranges.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
@@ -23,7 +27,7 @@ export type UnsavedText = { readonly position: number; readonly at: number } & (
 
 /** A message of a log, as it is read. */
 export interface LogMessage extends Omit<OfflineMessage, 'aside'> {
-  /** The time from which it ages while it is set aside, if a save has given it one. Otherwise that is `at`. */
+  /** The time from which it ages while it is set aside, if a request has given it one. Otherwise that is `at`. */
   readonly asideAt?: number;
   /** The room that has sent it, as its event or as the server's invitation. */
   readonly room?: BareJid;
@@ -32,7 +36,8 @@ export interface LogMessage extends Omit<OfflineMessage, 'aside'> {
 /** Every request, and the reply that belongs to it. */
 export interface InboxOperations {
   /** The ledger, brought up to date with what lies beyond its head; null if there is no such account. It reads no text.
-   *  The head is never lower than a position that the account has had. */
+   *  The head is never lower than a position that the account has had. `aside` and `had` may have positions without a
+   *  text. Before the first save, the ledger is derived from what waits and what is set aside. */
   'inbox.load': { request: { readonly account: BareJid }; reply: LoadedLedger | null };
   /** The texts at some positions, in their order: as many as have `maxBytes` together, and at least one if there is
    *  one. The answer covers the positions up to `upTo`; one of those without a text has expired or was removed. */
@@ -52,7 +57,8 @@ export interface InboxOperations {
       readonly lasting: Ranges;
       readonly lastingAt: number;
       /** Of the set-aside rows, the store forgets those that have aged since before `since`, and the events whose room
-       *  has gone. Of those whose text the archive lacks, it keeps the newest `limit`, and as many again of rooms. */
+       *  has gone. Of those whose text the archive lacks, it keeps the newest `limit`, and as many again of rooms.
+       *  A position that only the archive has is no row unless it is lasting, so the reader must check its age. */
       readonly aside: { readonly since: number; readonly limit: number };
     };
     reply: number;

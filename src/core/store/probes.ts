@@ -10,6 +10,17 @@ const account = `nobody@${domain}` as BareJid;
 const [room, owner] = [account, account];
 const page = { isLast: false, limit: 1, maxLength: 1 };
 
+/** Whether a program's store must answer an operation. A server with the default rules asks nothing of a log. */
+export const isRequired = (op: string): boolean => !op.startsWith('inbox.');
+
+const emptySave = {
+  ledger: { head: 0, open: [], aside: [], had: [] },
+  texts: [],
+  lasting: [],
+  lastingAt: 0,
+  aside: { since: 0, limit: 0 },
+};
+
 type Kind = 'null' | 'array' | 'object' | 'boolean' | 'number' | 'string';
 
 /** For each operation a request, and the kind of its reply. Null for those that always write, or else reject. */
@@ -31,6 +42,9 @@ const probes: { readonly [O in StoreOperation]: readonly [StoreOperations[O]['re
   'offline.find': [{ account, part: '' }, 'array'],
   'offline.replace': [{ account, sequence: 1, xml: '' }, 'boolean'],
   'offline.share': [{ room, name: '', xml: '', accounts: [account], at: 0, limit: 0 }, 'array'],
+  'inbox.load': [{ account }, 'null'],
+  'inbox.read': [{ account, positions: [], maxBytes: 1 }, 'object'],
+  'inbox.save': [{ account, ...emptySave }, 'number'],
   'text.find': [{ room, part: '' }, 'array'],
   'text.replace': [{ room, name: '', xml: '' }, 'boolean'],
   'document.read': [{ account, space: 'vcard-temp', key: '' }, 'null'],
@@ -91,7 +105,7 @@ const kindOf = (reply: unknown): string => (reply === null ? 'null' : Array.isAr
 export async function unansweredBy(store: Store): Promise<ReadonlyMap<string, unknown>> {
   const unanswered = new Map<string, unknown>();
   for (const [op, probe] of Object.entries(probes)) {
-    if (probe === null) continue;
+    if (probe === null || !isRequired(op)) continue;
     try {
       const reply: unknown = await store.perform({ op, ...probe[0] } as never);
       if (kindOf(reply) !== probe[1]) unanswered.set(op, undefined);

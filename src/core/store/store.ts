@@ -7,6 +7,7 @@ import type { ArchiveOperations } from './archive-operations.ts';
 import type { BackendOperations } from './backend-operations.ts';
 import type { ConversationOperations } from './conversation-operations.ts';
 import type { EventOperations } from './event-operations.ts';
+import type { InboxOperations } from './inbox-operations.ts';
 import type { KeyGroup } from './keys.ts';
 import type { NodeOperations } from './node-operations.ts';
 import type { OfflineOperations } from './offline-operations.ts';
@@ -24,8 +25,8 @@ export type * from './records.ts';
  *  does not exist is refused: the promise rejects. Versions of a roster and sequences of messages grow, and none comes again for the same
  *  address, also when its account was removed and made anew (RFC 6121 §2.6): remember the highest, or count for all accounts together. */
 export interface StoreOperations
-  extends ArchiveOperations, BackendOperations, ConversationOperations, EventOperations, NodeOperations, NoteOperations,
-    OfflineOperations, RoomOperations, SharedOperations {
+  extends ArchiveOperations, BackendOperations, ConversationOperations, EventOperations, InboxOperations,
+    NodeOperations, NoteOperations, OfflineOperations, RoomOperations, SharedOperations {
   /** The accounts of a domain. With `contact` those alone are wanted whose rosters have it, listed or not; others may be there as well.
    *  The same holds with `beyondAscii` for those whose addresses have a character beyond ASCII, with `among` for
    *  those that it names, and with `naming` for those that have this address in their rosters, at their nodes, or in
@@ -53,7 +54,7 @@ export interface StoreOperations
     reply: boolean;
   };
   /** Whether the account exists, how many messages wait for it, how many are set aside, and whether it is guarded by
-   *  privacy lists. */
+   *  privacy lists. A store may stop counting those that are set aside at 10,000. */
   'account.read': {
     request: { readonly account: BareJid };
     reply: {

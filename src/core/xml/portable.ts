@@ -90,6 +90,7 @@ function withPortableFields<T extends object>(record: T): T {
 /** The operations of a store whose replies have XML that users have written. */
 const READS: ReadonlySet<string> = new Set([
   'archive.read',
+  'inbox.read',
   'item.last',
   'item.read',
   'offline.read',
@@ -105,6 +106,7 @@ export function portableReply<T>(op: string | undefined, reply: T): T | null {
   // These replies have many small records, and nearly never one to change.
   if (op === 'item.last' && (reply as readonly LastItem[] | null)?.every(({ item }) => isPlain(item)) === true)
     return reply;
-  if (op === 'offline.read' && (reply as OfflinePage | null)?.messages?.every(isPlain) === true) return reply;
+  const isPage = op === 'offline.read' || op === 'inbox.read';
+  if (isPage && (reply as OfflinePage | null)?.messages?.every(isPlain) === true) return reply;
   return op !== undefined && READS.has(op) ? withPortableXml(reply) : reply;
 }

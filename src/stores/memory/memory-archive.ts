@@ -1,5 +1,6 @@
 /** The archives of the store in memory. Not here: whose they may be (memory.ts), what waits for an account
  *  (memory-offline.ts). @module */
+import { includes, type Ranges } from '../../../machines/messages/ranges.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ArchivedMessage, ArchiveEntry, ArchivePage, ArchiveQuery } from '../../core/store/archive-operations.ts';
 import { numberAt, numbersIn, ownTime, partsOf, timeOf } from '../archive.ts';
@@ -12,6 +13,25 @@ export interface Kept extends ArchivedMessage {
   xml: string;
   /** Whether the message has expired from the archive. */
   isExpired: boolean;
+  hasPosition?: boolean;
+}
+
+/** An archived message at its position in the owner's log. */
+interface Logged {
+  readonly sequence: number;
+  readonly kept: Kept;
+}
+
+/** The index of the first message behind a position, in a list that is in their order.
+ *  @internal */
+export function indexAfter(all: readonly Pick<Logged, 'sequence'>[], position: number): number {
+  let low = 0;
+  for (let high = all.length; low < high;) {
+    const middle = (low + high) >>> 1;
+    if ((all[middle] as Logged).sequence <= position) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 /** All archives.
@@ -20,6 +40,7 @@ export class Archives {
   /** All messages in the order of their numbers, and the same messages by owner. */
   readonly #all = new Map<number, Kept>();
   readonly #byOwner = new Map<BareJid, Kept[]>();
+  readonly #logs = new Map<BareJid, Logged[]>();
   #last = 0;
 
   append({ owner, peer, at, xml, sender, formerId }: Omit<ArchiveEntry, 'offline'>): Kept {
@@ -47,6 +68,28 @@ export class Archives {
   /** The messages of one archive, in the order of their numbers. */
   of(owner: BareJid): readonly Kept[] {
     return this.#byOwner.get(owner) ?? [];
+  }
+
+  /** The messages of one archive that have a position, in the order of those. */
+  logOf(owner: BareJid): readonly Logged[] {
+    return this.#logs.get(owner) ?? [];
+  }
+
+  /** Gives a message a position, unless it has one. */
+  link(kept: Kept, sequence: number): void {
+    if (kept.hasPosition || kept.isExpired) return;
+    kept.hasPosition = true;
+    const log = this.#logs.getOrInsert(kept.owner, []);
+    log.splice(indexAfter(log, sequence), 0, { sequence, kept });
+  }
+
+  /** Takes these positions from the messages of an archive, and those of the expired ones. */
+  unlink(owner: BareJid, positions: Ranges = []): void {
+    const log = this.#logs.get(owner);
+    if (log === undefined) return;
+    for (const { sequence, kept } of log) kept.hasPosition = !kept.isExpired && !includes(positions, sequence);
+    const left = log.filter(({ kept }) => kept.hasPosition);
+    this.#logs.set(owner, left);
   }
 
   read(query: ArchiveQuery): ArchivePage | null {
@@ -90,6 +133,7 @@ export class Archives {
     for (const owner of owners) {
       const left = this.of(owner).filter(({ isExpired }) => !isExpired);
       this.#byOwner.set(owner, left);
+      this.unlink(owner);
     }
     return count;
   }
@@ -97,6 +141,7 @@ export class Archives {
   remove(owner: BareJid): void {
     for (const { id } of this.of(owner)) this.#all.delete(id);
     this.#byOwner.delete(owner);
+    this.#logs.delete(owner);
   }
 }
 

@@ -4,39 +4,12 @@ import { includes, union } from '../../../machines/messages/ranges.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { addressed } from '../../core/store/shared-operations.ts';
 import type { Aside, OfflineMessage } from '../../core/store/store.ts';
+import { offlinePage, wantedIn } from '../ledger.ts';
 import { namesOf, notArchived, pageOf, type Operations, type OperationsOf } from '../operations.ts';
-import type { Archives, Kept } from './memory-archive.ts';
-import type { Rooms } from './memory-rooms.ts';
-import type { Text, Texts } from './memory-texts.ts';
-
-/** A message that waits; where an archive has it too, its text is there. */
-interface Waiting extends Omit<OfflineMessage, 'archived'> {
-  readonly kept?: Kept | undefined;
-  readonly isExempt?: true;
-  readonly room?: BareJid | undefined;
-  readonly shared?: Text;
-}
-
-/** What an account has for its stored messages.
- *  @internal */
-export interface Queue {
-  readonly jid: BareJid;
-  readonly texts: Texts;
-  offlineSequence: number;
-  offline: Waiting[];
-  /** How many of them are set aside. */
-  aside: number;
-  /** How many of the others don't count against the limit. */
-  exempt: number;
-  privacy: string | null;
-}
-
-interface Queues {
-  readonly accounts: ReadonlyMap<BareJid, Queue>;
-  readonly rooms: Rooms;
-  readonly archives: Archives;
-  readonly texts: Texts;
-}
+import type { Kept } from './memory-archive.ts';
+import { forget, messagesIn } from './memory-inbox.ts';
+import { read, retain, type Queue, type Queues, type Waiting } from './memory-queue.ts';
+import type { Text } from './memory-texts.ts';
 
 /** @internal */
 export function offlineOperations(memory: Queues): OperationsOf<'offline'> {
@@ -56,7 +29,9 @@ export function offlineOperations(memory: Queues): OperationsOf<'offline'> {
       );
     },
     'offline.read': ({ account, maxBytes, after, resource }) => {
-      const { offline } = memory.accounts.get(account) ?? { offline: [] };
+      const found = memory.accounts.get(account);
+      const { offline = [], ledger } = found ?? {};
+      if (found && ledger) return offlinePage(messagesIn(memory, found, wantedIn(ledger, after)), ledger, maxBytes);
       const all = offline.filter(({ sequence, aside }) => (after === undefined ? !aside : sequence > after));
       const skipped = resource === undefined ? {} : skippedIn(all, resource);
       const rest = all.filter(({ sequence }) => sequence > (skipped.start ?? 0));
@@ -66,6 +41,7 @@ export function offlineOperations(memory: Queues): OperationsOf<'offline'> {
       const found = memory.accounts.get(account);
       if (found === undefined) return null;
       const meant = union(ranges);
+      if (found.ledger !== undefined && aside === undefined) return (forget(memory, found, meant), null);
       if (aside === undefined) retain(found, ({ sequence }) => !includes(meant, sequence));
       else found.offline = found.offline.map((each) => (includes(meant, each.sequence) ? setAside(each, aside) : each));
       tidy(found, aside);
@@ -124,27 +100,10 @@ export function append(
 export const isFull = (account: Queue, { limit, aside }: Pick<Appended, 'limit' | 'aside'>): boolean =>
   aside === undefined && account.offline.length - account.aside - account.exempt >= limit;
 
-const read = ({ kept, sequence, at, xml: own, aside }: Waiting): OfflineMessage => {
-  const message = { sequence, at, xml: own, ...(aside && { aside }) };
-  if (kept === undefined) return message;
-  const { id: archived, xml, formerId, isExpired } = kept;
-  return { ...message, xml, ...(!isExpired && { archived, ...(formerId !== undefined && { formerId }) }) };
-};
-
 /** Messages one by one, so that no more shared texts are copied than a page has room for. */
 function* readEach(messages: readonly Waiting[], account: BareJid): Generator<OfflineMessage> {
   for (const each of messages)
     yield each.shared ? { ...read(each), xml: addressed(each.shared.xml)(account) } : read(each);
-}
-
-/** Removes the messages of an account that fail a test.
- *  @internal */
-export function retain(account: Queue, stays: (message: Waiting) => boolean): void {
-  account.offline = account.offline.filter((message) => {
-    if (stays(message)) return true;
-    if (message.shared !== undefined) account.texts.release(account.jid, message.shared);
-    return false;
-  });
 }
 
 /** Forgets the messages that are set aside with some texts, whose rooms have gone or that have expired.

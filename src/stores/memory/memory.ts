@@ -12,7 +12,9 @@ import { memoryOutbox } from './memory-events.ts';
 import type { EventOutbox } from '../events.ts';
 import { Nodes } from './memory-nodes.ts';
 import { Rooms } from './memory-rooms.ts';
-import { append, endTexts, isFull, offlineOperations, retain, type Queue } from './memory-offline.ts';
+import { asidePositions, inboxOperations, log } from './memory-inbox.ts';
+import { append, endTexts, isFull, offlineOperations } from './memory-offline.ts';
+import { retain, type Queue } from './memory-queue.ts';
 import { Texts } from './memory-texts.ts';
 import { groupsOf } from '../key-survey.ts';
 import { noteOperations } from './memory-notes.ts';
@@ -73,6 +75,7 @@ export function memoryOperations(): Operations {
     ...accountOperations(memory),
     ...rosterOperations(memory),
     ...offlineOperations(memory),
+    ...inboxOperations(memory),
     ...documentOperations(memory),
     ...privacyOperations(memory),
     ...idempotencyOperations(memory),
@@ -145,7 +148,8 @@ function accountOperations(memory: Memory): OperationsOf<'account' | 'credential
       const found = accounts.get(account);
       const { offline, aside, exempt, privacy } = found ?? { offline: [], aside: 0, exempt: 0, privacy: null };
       const rare = { ...(privacy !== null && { guarded: true as const }), ...(exempt > 0 && { exempt }) };
-      return { exists: found !== undefined, offline: offline.length - aside, aside, ...rare };
+      const setAside = found?.ledger ? asidePositions(memory, found, found.ledger).length : aside;
+      return { exists: found !== undefined, offline: offline.length - aside, aside: setAside, ...rare };
     },
     'credentials.read': ({ account }) => accounts.get(account)?.credentials ?? null,
     'credentials.survey': ({ domain }) =>
@@ -203,6 +207,8 @@ function archiveOperations(memory: Memory, outbox: EventOutbox): OperationsOf<'a
   const { accounts, rooms, archives, texts } = memory;
   const archive: Archives['append'] = (entry) => {
     const kept = archives.append(entry);
+    const account = entry.log && accounts.get(entry.owner);
+    if (account !== undefined) log(memory, account, kept, entry);
     if (entry.eventJson !== undefined) outbox.append(entry.owner, entry.at, entry.eventJson, kept.id);
     return kept;
   };

@@ -14,7 +14,7 @@ import { nodeFunctions, nodeProcedures } from './nodes.ts';
 import { noteProcedures } from './notes.ts';
 import { offlineFunctions, offlineProcedures } from './offline.ts';
 import { all, define, one, representable } from './procedure.ts';
-import type { Procedure, Use } from './procedure.ts';
+import type { Procedure, ProceduresOf, Use } from './procedure.ts';
 import { roomFunctions, roomProcedures } from './rooms.ts';
 import { staleFunctions } from './stale.ts';
 import { textFunctions, textProcedures } from './texts.ts';
@@ -23,6 +23,7 @@ import { textFunctions, textProcedures } from './texts.ts';
 const procedures: { readonly [O in StoreOperation]: Procedure<O> } = {
   ...archiveProcedures,
   ...noteProcedures,
+  ...({} as ProceduresOf<'inbox'>),
   ...offlineProcedures,
   ...accountProcedures,
   ...nodeProcedures,

@@ -43,6 +43,7 @@ export function sqliteOperations(database: DatabaseSync): SqliteOperations {
     ...credentialsOperations(database),
     ...rosterOperations(database),
     ...offlineOperations(database, queue),
+    ...({} as Of<'inbox'>),
     ...textOperations(database),
     ...documentOperations(database),
     ...privacyOperations(database),

@@ -9,6 +9,7 @@ import { backendContract } from './contract-backend.ts';
 import { conversationContract } from './contract-conversations.ts';
 import { clockContract } from './contract-clock.ts';
 import { formerIdContract } from './contract-former-ids.ts';
+import { inboxContract } from './contract-inbox.ts';
 import { keyContract } from './contract-keys.ts';
 import { itemContract, nodeContract } from './contract-nodes.ts';
 import { eventContract } from './contract-events.ts';
@@ -52,6 +53,7 @@ export function storeContract(name: string, open: () => Promise<OpenStore>): voi
     backendContract(perform as never);
     conversationContract(perform as never);
     sharedContract(perform as never);
+    if (name === 'memory') inboxContract(perform);
     asideRunsContract(perform as never);
     clockContract(perform);
     formerIdContract(perform);

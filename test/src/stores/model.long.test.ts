@@ -8,6 +8,7 @@ import { checkStore } from '../../../properties/conformance/store/check.ts';
 import type { ArchivedMessage } from '../../../src/core/store/archive-operations.ts';
 import { requireContract } from '../../../src/core/store/contract.ts';
 import type { ItemPage } from '../../../src/core/store/node-operations.ts';
+import { isRequired } from '../../../src/core/store/probes.ts';
 import type { Store, StoreOperation, StoreRequest } from '../../../src/core/store/store.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { isWrite } from '../../../src/stores/operations.ts';
@@ -17,7 +18,7 @@ import { sqliteOperations } from '../../../src/stores/sqlite/sqlite-operations.t
 import { sqliteStore } from '../../../src/stores/sqlite/sqlite.ts';
 import { temporaryDirectory } from './fixtures.ts';
 
-const operations = Object.keys(isWrite) as StoreOperation[];
+const operations = Object.keys(isWrite).filter(isRequired) as StoreOperation[];
 
 /** A store that runs each group at once, in this thread and in memory: many runs in little time. */
 function inThisThread(): Store {

@@ -1,0 +1,87 @@
+/** What the stores have in common for an account's log. A ledger is kept as it was saved. A position whose text has
+ *  gone stays in it as a hole, so whatever is counted or listed is a text within its ranges. Not here: what the
+ *  requests mean (core/store/inbox-operations.ts). @module */
+import type { LedgerRecord, LoadedLedger } from '../../machines/inbox/needs.ts';
+import { includes, intersection, lastOf, union, type Ranges } from '../../machines/messages/ranges.ts';
+import type { LogMessage } from '../core/store/inbox-operations.ts';
+import type { OfflineMessage, OfflinePage, StoreOperations, StoreReply } from '../core/store/store.ts';
+import { pageOf } from './operations.ts';
+
+/** @internal */
+export type Save = StoreOperations['inbox.save']['request'];
+
+/** So many set-aside messages are counted or checked for holes at most, since the archived ones have no limit.
+ *  @internal */
+export const mostCounted = 10_000;
+
+/** @internal */
+export const behind = (after: number): Ranges => [{ after, upTo: Number.MAX_SAFE_INTEGER }];
+
+/** @internal */
+export const rangesOf = (positions: readonly number[]): Ranges =>
+  union(positions.map((upTo) => ({ after: upTo - 1, upTo })));
+
+/** The positions that no client has received.
+ *  @internal */
+export const openIn = ({ head, open }: LedgerRecord): Ranges => union([...open, ...behind(head)]);
+
+/** @internal */
+export const neededIn = (ledger: LedgerRecord): Ranges => union([...openIn(ledger), ...ledger.aside]);
+
+/** The texts and the lasting positions of a save, as far as its ledger lists them.
+ *  @internal */
+export function listedIn({ ledger, texts, lasting }: Save): Pick<Save, 'texts' | 'lasting'> {
+  if (texts.length + lasting.length === 0) return { texts, lasting };
+  const listed = union([...ledger.open, ...ledger.aside]);
+  return { texts: texts.filter(({ position }) => includes(listed, position)), lasting: intersection(lasting, listed) };
+}
+
+/** The positions that have a text, in their order; of `aside` the first {@link mostCounted}.
+ *  @internal */
+export type Found = Readonly<Record<'open' | 'aside' | 'events' | 'invitations', readonly number[]>>;
+
+/** The reply to `inbox.load`.
+ *  @param head the account's last position
+ *  @internal */
+export function loadedLedger(ledger: Pick<LedgerRecord, 'aside' | 'had'>, head: number, found: Found): LoadedLedger {
+  const unchecked = found.aside.length < mostCounted ? [] : behind(found.aside.at(-1) as number);
+  const aside = union([...rangesOf(found.aside), ...intersection(ledger.aside, unchecked)]);
+  const had = ledger.had.map(([name, positions]) => [name, intersection(positions, aside)] as const);
+  return {
+    head,
+    open: rangesOf(found.open),
+    aside,
+    had: had.filter(([, positions]) => positions.length > 0),
+    events: rangesOf(found.events),
+    invitations: rangesOf(found.invitations),
+  };
+}
+
+/** The reply to `inbox.read`.
+ *  @internal */
+export function logPage(all: Iterable<LogMessage>, positions: Ranges, maxBytes: number): StoreReply<'inbox.read'> {
+  const { messages, more } = pageOf(all, maxBytes);
+  return { messages, upTo: more ? (messages.at(-1) as LogMessage).sequence : lastOf(positions) };
+}
+
+/** The positions that `offline.read` asks for.
+ *  @internal */
+export const wantedIn = (ledger: LedgerRecord, after: number | undefined): Ranges =>
+  after === undefined ? openIn(ledger) : intersection(neededIn(ledger), behind(after));
+
+/** The reply to `offline.read`.
+ *  @internal */
+export function offlinePage(all: Iterable<LogMessage>, ledger: LedgerRecord, maxBytes: number): OfflinePage {
+  const { messages, more } = pageOf(all, maxBytes);
+  const plain = ({ asideAt, room: _room, ...message }: LogMessage): OfflineMessage => {
+    if (!includes(ledger.aside, message.sequence)) return message;
+    const had = ledger.had.filter(([, positions]) => includes(positions, message.sequence)).map(([name]) => name);
+    return { ...message, aside: { had, at: asideAt ?? message.at } };
+  };
+  return { messages: messages.map(plain), more };
+}
+
+/** All but the newest `limit` of some positions in their order.
+ *  @internal */
+export const surplusOf = (positions: readonly number[], limit: number): readonly number[] =>
+  positions.slice(0, Math.max(0, positions.length - limit));

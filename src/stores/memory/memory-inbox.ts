@@ -1,0 +1,160 @@
+/** The logs of the store in memory. Not here: what the requests mean (core/store/inbox-operations.ts), the other
+ *  requests for stored messages (memory-offline.ts). @module */
+import type { LedgerRecord } from '../../../machines/inbox/needs.ts';
+import { includes, intersection, lastOf, type Ranges } from '../../../machines/messages/ranges.ts';
+import type { ArchiveEntry } from '../../core/store/archive-operations.ts';
+import type { LogMessage, UnsavedText } from '../../core/store/inbox-operations.ts';
+import { compareAddresses } from '../../core/store/room-operations.ts';
+import { addressed } from '../../core/store/shared-operations.ts';
+import { listedIn, loadedLedger, logPage, mostCounted, neededIn, openIn, rangesOf, surplusOf } from '../ledger.ts';
+import type { Save } from '../ledger.ts';
+import type { OperationsOf } from '../operations.ts';
+import { indexAfter, type Kept } from './memory-archive.ts';
+import { read, retain, type Queue, type Queues, type Waiting } from './memory-queue.ts';
+
+const positionsOf = (rows: readonly Waiting[]): number[] => rows.map(({ sequence }) => sequence);
+const loggedRow = (sequence: number, kept: Kept): Waiting => ({ sequence, at: kept.at, xml: '', kept, isLogged: true });
+const isArchived = ({ kept }: Waiting): boolean => kept?.isExpired === false;
+
+/** @internal */
+export function inboxOperations(memory: Queues): OperationsOf<'inbox'> {
+  return {
+    'inbox.load': ({ account: jid }) => {
+      const account = memory.accounts.get(jid);
+      if (account === undefined) return null;
+      const ledger = account.ledger ?? derivedLedger(account);
+      const open = account.offline.filter(({ aside }) => aside === undefined);
+      return loadedLedger(ledger, account.offlineSequence, {
+        open: positionsOf(open),
+        aside: asidePositions(memory, account, ledger),
+        events: positionsOf(open.filter(({ shared }) => shared)),
+        invitations: positionsOf(open.filter(({ shared, isExempt }) => isExempt && !shared)),
+      });
+    },
+    'inbox.read': ({ account: jid, positions, maxBytes }) => {
+      const account = memory.accounts.get(jid);
+      return logPage(account ? messagesIn(memory, account, positions) : [], positions, maxBytes);
+    },
+    'inbox.save': (request) => {
+      const account = memory.accounts.get(request.account);
+      return account === undefined ? 0 : save(memory, account, request);
+    },
+  };
+}
+
+/** The rows within some ranges, and one for each position that only the archive has. */
+function* rowsIn({ archives }: Queues, { jid, offline }: Queue, ranges: Ranges): Generator<Waiting> {
+  const logged = archives.logOf(jid);
+  for (const { after, upTo } of ranges)
+    for (let last = after; ;) {
+      const [row, entry] = [offline[indexAfter(offline, last)], logged[indexAfter(logged, last)]];
+      const next = entry && entry.sequence < (row?.sequence ?? Infinity) ? loggedRow(entry.sequence, entry.kept) : row;
+      if (next === undefined || next.sequence > upTo) break;
+      yield next;
+      last = next.sequence;
+    }
+}
+
+/** @internal */
+export function* messagesIn(memory: Queues, account: Queue, ranges: Ranges): Generator<LogMessage> {
+  for (const row of rowsIn(memory, account, ranges)) {
+    const { shared, room } = row;
+    const asideAt = account.ledger ? row.asideAt : row.aside?.at;
+    yield {
+      ...read({ ...row, aside: undefined }),
+      ...(shared && { xml: addressed(shared.xml)(account.jid) }),
+      ...(asideAt !== undefined && { asideAt }),
+      ...(room !== undefined && { room }),
+    };
+  }
+}
+
+/** @internal */
+export const asidePositions = (memory: Queues, account: Queue, { aside }: LedgerRecord): number[] =>
+  positionsOf(rowsIn(memory, account, aside).take(mostCounted).toArray());
+
+/** The ledger of an account that has saved none. */
+function derivedLedger({ offline, offlineSequence: head }: Queue): LedgerRecord {
+  const rangesWhere = (holds: (row: Waiting) => unknown): Ranges => rangesOf(positionsOf(offline.filter(holds)));
+  const had = [...new Set(offline.flatMap(({ aside }) => aside?.had ?? []))]
+    .map((name) => [name, rangesWhere(({ aside }) => aside?.had.includes(name))] as const)
+    .sort(([name, own], [other, others]) => lastOf(own) - lastOf(others) || compareAddresses(name, other));
+  return { head, open: rangesWhere(({ aside }) => !aside), aside: rangesWhere(({ aside }) => aside), had };
+}
+
+function convert(account: Queue): void {
+  if (account.ledger !== undefined) return;
+  account.ledger = derivedLedger(account);
+  account.offline = account.offline.map((row) => ({ ...row, asideAt: row.aside?.at }));
+}
+
+/** Puts a row at its position, unless that has one. */
+function insert({ offline }: Queue, row: Waiting): boolean {
+  const index = indexAfter(offline, row.sequence);
+  if (offline[index - 1]?.sequence === row.sequence) return false;
+  offline.splice(index, 0, row);
+  return true;
+}
+
+/** Gives an archived message its position.
+ *  @internal */
+export function log({ archives }: Queues, account: Queue, kept: Kept, entry: ArchiveEntry): void {
+  if (entry.log === undefined) return;
+  const { position: sequence, room } = entry.log;
+  convert(account);
+  archives.link(kept, sequence);
+  account.offlineSequence = Math.max(account.offlineSequence, sequence);
+  if (!includes(openIn(account.ledger as LedgerRecord), sequence)) return;
+  if (room === undefined) insert(account, loggedRow(sequence, kept));
+  else if (insert(account, { sequence, at: entry.at, xml: '', kept, room, isExempt: true })) account.exempt += 1;
+}
+
+/** Takes the needed ones of some positions out for good.
+ *  @internal */
+export function forget({ archives }: Queues, account: Queue, ranges: Ranges): void {
+  const meant = intersection(ranges, neededIn(account.ledger as LedgerRecord));
+  if (meant.length > 0) archives.unlink(account.jid, meant);
+  retain(account, ({ sequence }) => !includes(meant, sequence));
+  account.aside = account.offline.filter(({ aside }) => aside).length;
+  account.exempt = account.offline.filter(({ aside, isExempt }) => isExempt && !aside).length;
+}
+
+function rowOf({ texts, rooms }: Queues, { jid }: Queue, text: UnsavedText): Waiting {
+  const { position: sequence, at } = text;
+  if (!('shared' in text)) return { sequence, at, xml: text.xml, room: text.room, isExempt: text.isExempt };
+  const { room } = text.shared;
+  const shared = texts.hold(jid, { ...text.shared, at }, text.hasEnded === true || !rooms.isOpen(room));
+  return { sequence, at, xml: '', room, isExempt: true, shared };
+}
+
+function save(memory: Queues, account: Queue, request: Save): number {
+  const { ledger, lastingAt, aside: bounds } = request;
+  const [{ texts, lasting }, needed] = [listedIn(request), neededIn(ledger)];
+  convert(account);
+  account.ledger = ledger;
+  account.offlineSequence = Math.max(account.offlineSequence, ledger.head);
+  for (const text of texts)
+    if (rowsIn(memory, account, rangesOf([text.position])).next().done) insert(account, rowOf(memory, account, text));
+  for (const ranges of [openIn(ledger), lasting])
+    for (const row of rowsIn(memory, account, ranges)) insert(account, row);
+  account.offline = account.offline.map((row) => ({
+    ...row,
+    aside: includes(ledger.aside, row.sequence) ? { had: [], at: row.at } : undefined,
+    asideAt: includes(lasting, row.sequence) ? lastingAt : row.asideAt,
+  }));
+  retain(account, (row) => {
+    if (includes(needed, row.sequence))
+      return !(row.aside && row.isLogged && row.asideAt === undefined && isArchived(row));
+    // A receipt may be taken back, and the text is then looked for in the archive.
+    if (row.kept !== undefined) memory.archives.link(row.kept, row.sequence);
+    return false;
+  });
+  const isOver = ({ asideAt, at, shared }: Waiting): boolean =>
+    (asideAt ?? at) < bounds.since || shared?.hasEnded === true;
+  const aside = account.offline.filter((row) => row.aside);
+  const costly = aside.filter((row) => !isOver(row) && !isArchived(row));
+  const kinds = [...Map.groupBy(costly, ({ room }) => room === undefined).values()];
+  const surplus = kinds.flatMap((rows) => surplusOf(positionsOf(rows), bounds.limit));
+  forget(memory, account, rangesOf([...positionsOf(aside.filter(isOver)), ...surplus]));
+  return surplus.length;
+}
