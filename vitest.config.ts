@@ -68,6 +68,13 @@ export default defineConfig(({ mode }) => {
       isolate: false,
       setupFiles: [...common.setupFiles, 'test/support/without-modules.ts'],
     }),
+    project('log', {
+      ...native,
+      include: process.argv.includes('--project=log') ? files.filter((file) => projectOf(file) === 'tests') : [],
+      globalSetup: 'test/support/built.ts',
+      isolate: false,
+      setupFiles: ['test/support/choose-log.js', ...common.setupFiles],
+    }),
     project('guarantees', { ...native, include: guarantees, testTimeout: 0 }),
   ];
   return { test: { projects, reporters: ['default'], slowTestThreshold: 10_000 } };

@@ -136,17 +136,20 @@ function note<H extends Host, Subject extends object, Event extends EventObject>
   else host.steps.run(account, event, () => (rule(host, subject, event), endStep(host, account)), subject);
 }
 
+type LogAnswer = ReturnType<typeof takeLogEvent>;
+
 /** Advances the log of an account by one event.
- *  @returns the event's answer, unless it has to wait for the step of another account */
-export function noteLog(host: Host, account: Account, event: LogEvent): ReturnType<typeof takeLogEvent> {
-  const log = account.log as Inbox;
-  if (host.steps.account === account) return takeLogEvent(log, event);
-  const step = (): ReturnType<typeof takeLogEvent> => {
-    const answer = takeLogEvent(log, event);
-    endStep(host, account);
+ *  @param beforeWrites is told the event's answer before the log writes what has become due
+ *  @returns that answer, unless the event has to wait for the step of another account */
+export function noteLog(host: Host, account: Account, event: LogEvent, beforeWrites?: (answer: LogAnswer) => void) {
+  const isNested = host.steps.account === account;
+  const step = (): LogAnswer => {
+    const answer = takeLogEvent(account.log as Inbox, event);
+    beforeWrites?.(answer);
+    if (!isNested) endStep(host, account);
     return answer;
   };
-  return host.steps.run(account, event, step);
+  return isNested ? step() : host.steps.run(account, event, step);
 }
 
 /** Tells an account what concerns all its messages. */

@@ -15,6 +15,7 @@ import { advanceDelivery, beginWait, offerStored } from '../messages/stored.ts';
 import { nextSlice, runDueWork } from '../messages/order/turns.ts';
 import { setAsidePostponed } from '../messages/order/storing.ts';
 import type { AccountHost, BoundSession } from './lifecycle.ts';
+import { takeLogEvent } from './log.ts';
 
 /** No lifecycle takes these events, so their host needs no table. */
 export type DeliveryHost = Omit<AccountHost, 'table'>;
@@ -51,6 +52,7 @@ export type SessionDeliveryEvent =
   | { readonly type: 'session.crashed' };
 
 export function takeSessionEvent(host: DeliveryHost, session: BoundSession, event: SessionDeliveryEvent): void {
+  const { reader } = session;
   switch (event.type) {
     case 'socket.confirmed':
       return socket.confirm(host, session, event.upTo);
@@ -71,8 +73,9 @@ export function takeSessionEvent(host: DeliveryHost, session: BoundSession, even
     case 'ack.delayed':
       return advanceDelivery(host, session, { type: event.type });
     case 'fetch.requested':
-      return beginFetching(host, session);
+      return reader ? void takeLogEvent(reader.inbox, { type: event.type, reader }) : beginFetching(host, session);
     case 'filter.narrowed': {
+      if (reader !== undefined) takeLogEvent(reader.inbox, { type: 'filter.changed', reader });
       const admits = host.ports.screen(session);
       return loseHeld(host, session, (parcel) => !admits(parcel));
     }

@@ -1,7 +1,7 @@
 /** Joins an account's log to the machines of its sessions, and takes the events that a host has for the log. Spec:
  *  DESIGN D18, D21, D22, D33. Not here: the rules (../inbox/), when an event is a step of its own (advance.ts).
  *  @module */
-import { acceptAgain, acceptMessage, takeArchived } from '../inbox/accept.ts';
+import { acceptAgain, acceptMessage, acceptStanza, takeArchived } from '../inbox/accept.ts';
 import type { RangeSet } from '../inbox/range-set.ts';
 import { acknowledgeCopy, confirmCopy, endLogin, noteSignOfLife, removeFetched, trust } from '../inbox/receipts.ts';
 import { bindReader, closeReader, expireReader, loseCopy, noteFilterChanged } from '../inbox/sessions.ts';
@@ -25,6 +25,8 @@ export type LogEvent =
   /** `acceptMessage` and `acceptAgain` answer whether they have taken the stanza. */
   | { readonly type: 'message.accepted'; readonly entry: Entry; readonly reach: Reach<Session> }
   | { readonly type: 'stanza.repeated'; readonly entry: Entry; readonly reader: Reader; readonly position: number }
+  /** Presence, an iq, or another finished stanza for one session. */
+  | { readonly type: 'stanza.accepted'; readonly entry: Entry; readonly reader: Reader }
   | { readonly type: 'archive.answered'; readonly entry: Entry; readonly isArchived: boolean }
   /** The receipt of a written copy. `copy.confirmed` is only the kernel's. */
   | { readonly type: 'copy.acknowledged' | 'copy.confirmed' | 'copy.lost'; readonly copy: Copy }
@@ -48,6 +50,8 @@ export function takeLogEvent(log: Inbox, event: LogEvent): boolean | RangeSet | 
       return acceptMessage(log, event.entry, event.reach);
     case 'stanza.repeated':
       return acceptAgain(event.reader, event.position, event.entry);
+    case 'stanza.accepted':
+      return acceptStanza(event.reader, event.entry);
     case 'archive.answered':
       return takeArchived(log, event.entry, event.isArchived);
     case 'copy.acknowledged':

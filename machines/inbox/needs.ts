@@ -65,6 +65,11 @@ export class Needs {
     return this.head;
   }
 
+  /** Opens a position that another host has given out. */
+  restore(position: number): void {
+    (isStorable(position) ? this.open : this.#passing).add(position);
+  }
+
   isOpen(position: number): boolean {
     return isStorable(position) ? this.open.has(position) : this.#passing.has(position);
   }

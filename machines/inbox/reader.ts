@@ -7,6 +7,7 @@ import type { Cite } from '../engine/step.ts';
 
 /** What changes how a session reads its log. */
 export type ReaderEvent =
+  | { readonly type: 'session.bound' }
   /** Its client has become available, with a priority that is not negative. */
   | { readonly type: 'client.available' }
   /** A message has come that it was chosen for, or may take. */
@@ -44,8 +45,13 @@ export const readerMachine = setup({
   delays: { offlineWait: 3_000 },
 }).createMachine({
   id: 'reader',
-  initial: 'waiting',
+  initial: 'unbound',
   states: {
+    unbound: {
+      description: 'The session has no route yet.',
+      meta: wait,
+      on: { 'session.bound': { target: 'waiting', meta: wait } },
+    },
     waiting: {
       tags: 'waiting',
       description: 'Earlier messages wait while the client logs in, opts out or leaves. Presence and iq pass them.',

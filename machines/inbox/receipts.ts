@@ -145,6 +145,7 @@ export function reopen(reader: Reader): void {
   // The store may have deleted the texts of a login by now.
   for (const { entry, position } of login)
     if (!entry.isArchived && isStorable(position) && recent.has(position)) noteUnsaved(inbox, entry);
+  for (const copy of login) if (isStorable(copy.position) && recent.has(copy.position)) inbox.ports.withdrawn?.(copy);
   noteChanged(inbox);
   inbox.isChoiceDue = true;
 }

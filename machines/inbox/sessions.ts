@@ -4,17 +4,16 @@ import { admits, holds, isAvailable, isAway, isPassedOver } from './choice.ts';
 import { copiesOf, enqueue, isUnsent, removeCopy, setStage } from './copies.ts';
 import { isStorable } from './needs.ts';
 import { RangeSet } from './range-set.ts';
-import { stepReader } from './reader.ts';
 import { endLogin, noteSignOfLife, passMargin, reopen } from './receipts.ts';
 import { Reader } from './state.ts';
 import type { Copy, Inbox, ReaderTimer, Session } from './state.ts';
-import { advanceReader, eventOf, runTimer } from './steps.ts';
+import { advanceReader, eventOf } from './steps.ts';
 
 /** @param isInDoubt its client may be deaf until its login is over (DESIGN D22) */
 export function bindReader(inbox: Inbox, session: Session, isInDoubt: boolean): Reader {
   const reader = new Reader(inbox, session, isInDoubt);
   inbox.readers = [...inbox.readers, reader];
-  for (const effect of stepReader.initialEffects) if (effect.type === 'startTimer') runTimer(inbox, reader, effect);
+  advanceReader(reader, { type: 'session.bound' });
   noteSessionChanged(reader);
   return reader;
 }
@@ -115,20 +114,26 @@ export function closeReader(reader: Reader, isSilent: boolean): void {
   inbox.isChoiceDue = true;
 }
 
-/** A client asks for its stored messages, so that no session is sent them unasked any more.
- *  @returns those that it sees */
-export function beginFetching(reader: Reader): RangeSet {
+/** The stored messages that a client sees if it asks for them. */
+export function fetchableBy(reader: Reader): RangeSet {
   const { inbox, session } = reader;
   const { needs, storedUpTo, entries } = inbox;
-  advanceReader(reader, { type: 'fetch.requested' });
   const open = needs.open.intersection(RangeSet.upTo(storedUpTo));
   const aside = new RangeSet(needs.aside.ranges);
   if (isPassedOver(reader, aside.firstAfter(0))) aside.deleteUpTo(reader.place || Infinity);
   const positions = open.union(aside).difference(needs.hadBy(session.resourcepart));
   for (const entry of entries.values())
     if (entry.traits.isStorable && holds(reader, entry)) positions.delete(entry.position);
+  return positions;
+}
+
+/** A client asks for its stored messages, so that no session is sent them unasked any more.
+ *  @returns those that it sees */
+export function beginFetching(reader: Reader): RangeSet {
+  const positions = fetchableBy(reader);
+  advanceReader(reader, { type: 'fetch.requested' });
   reader.shown = reader.shown.union(positions);
-  inbox.isChoiceDue = true;
+  reader.inbox.isChoiceDue = true;
   return positions;
 }
 

@@ -1,5 +1,6 @@
 /** The part of an account's log that is in memory, and its contract with a host. The rules never see a stanza: they
  *  work on its entry, and the host's subclass of the entry has the text. Spec: DESIGN D33. @module */
+import type { TimerEvent } from '../engine/step.ts';
 import type { Eligibility } from '../whether.ts';
 import type { PresenceView } from '../which.ts';
 import type { MessageType } from '../vocabulary.ts';
@@ -10,6 +11,7 @@ import { Needs } from './needs.ts';
 import type { LedgerRecord, LoadedLedger } from './needs.ts';
 import { RangeSet } from './range-set.ts';
 import { stepReader } from './reader.ts';
+import type { ReaderEvent } from './reader.ts';
 import { stepTexts } from './texts.ts';
 
 /** What the rules read of one login. The host calls `noteSessionChanged` after each change. */
@@ -178,6 +180,10 @@ export interface Ports {
   secured(entry: Entry): void;
   /** A stanza has left memory. If somebody still needs it, the store has it. */
   left(entry: Entry): void;
+  /** Advances a session's reader in sight of observers. */
+  transit?(session: Session, state: Reader['state'], event: ReaderEvent | TimerEvent): ReturnType<typeof stepReader>;
+  /** The receipt of a login's copy is taken back. */
+  withdrawn?(copy: Copy): void;
   /** Bounces a message that the store has refused. */
   returnToSender(entry: Entry): void;
   /** Reports set-aside messages, or a resourcepart's receipts, that the ledger has no room for. */

@@ -2,11 +2,12 @@
 import type { AnyStateMachine } from 'xstate';
 import { delaysIn, runsIn } from '../engine/delays.ts';
 import type { CancelTimer, StartTimer, TimerEvent } from '../engine/step.ts';
+import { MAX_DELAY_MS } from '../resource/clock.ts';
 import { stepLedger } from './ledger.ts';
 import type { LedgerEvent } from './ledger.ts';
 import { stepReader } from './reader.ts';
 import type { ReaderEvent } from './reader.ts';
-import type { Entry, Inbox, InboxTimer, Reader } from './state.ts';
+import type { Entry, Inbox, InboxTimer, Reader, ReaderTimer } from './state.ts';
 import { stepTexts } from './texts.ts';
 import type { TextsEvent } from './texts.ts';
 
@@ -19,12 +20,24 @@ const timerNames = new Map(delays.map(({ event, name }) => [event.type, name as 
 export const eventOf = (timer: string, state: { readonly value: unknown }): TimerEvent | undefined =>
   delays.find((delay) => delay.name === timer && runsIn(delay.machine, delay, state))?.event;
 
-export function runTimer({ ports }: Inbox, subject: Inbox | Reader, { type, params }: StartTimer | CancelTimer): void {
+/** How long a write may travel after the kernel has confirmed it, in milliseconds. */
+const MARGIN_MS = 5_000;
+
+/** The delay of a timer in milliseconds; undefined if it never runs out.
+ *  @param offlineWait the host's; without it, earlier messages wait for presence or a new message */
+export function delayOf(timer: InboxTimer | ReaderTimer, offlineWait: number | undefined): number | undefined {
+  if (timer === 'offlineWait') return offlineWait;
+  if (timer === 'offlineWaitLimit') return offlineWait && Math.min(9 * offlineWait, MAX_DELAY_MS);
+  return timer === 'margin' ? MARGIN_MS : delays.find(({ name }) => name === timer)?.delayMs;
+}
+
+function runTimer({ ports }: Inbox, subject: Inbox | Reader, { type, params }: StartTimer | CancelTimer): void {
   ports[type](subject, timerNames.get(params.timer) as InboxTimer);
 }
 
 export function advanceReader(reader: Reader, event: ReaderEvent | TimerEvent): void {
-  const [{ inbox }, { state, effects }] = [reader, stepReader(reader.state, event)];
+  const { inbox, session, state: before } = reader;
+  const { state, effects } = inbox.ports.transit?.(session, before, event) ?? stepReader(before, event);
   reader.state = state;
   for (const effect of effects) {
     if (effect.type === 'startTimer' || effect.type === 'cancelTimer') runTimer(inbox, reader, effect);

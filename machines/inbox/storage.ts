@@ -3,6 +3,7 @@
  *  is due (ledger.ts, texts.ts). @module */
 import type { TimerEvent } from '../engine/step.ts';
 import { isUnsent, removeCopy } from './copies.ts';
+import { isStorable } from './needs.ts';
 import type { LedgerRecord } from './needs.ts';
 import { RangeSet } from './range-set.ts';
 import { doubtsOf } from './receipts.ts';
@@ -96,7 +97,7 @@ export function loseText(inbox: Inbox, position: number): void {
   const entry = inbox.entries.get(position);
   if (inbox.needs.advance(position, { type: 'text.lost' })) noteChanged(inbox);
   for (const reader of inbox.readers) {
-    reader.recent.delete(position);
+    if (isStorable(position)) reader.recent.delete(position);
     reader.login &&= reader.login.filter((copy) => copy.position !== position);
   }
   if (entry === undefined) return;

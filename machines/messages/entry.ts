@@ -47,6 +47,8 @@ export interface CopyOf<R extends Recipient = Recipient> extends Parcel {
 export interface SharedMessageOf<E> {
   /** Its number in the archive, once it is archived. */
   number?: number;
+  /** Its position in a log. */
+  position?: number;
   readonly entries: E[];
 }
 

@@ -64,6 +64,7 @@ export interface Storing {
   readonly op: string;
   readonly account?: string;
   readonly accounts?: readonly string[];
+  readonly texts?: readonly unknown[];
   readonly entries?: readonly ArchiveEntry[];
 }
 
@@ -72,6 +73,12 @@ export function storedFor({ op, account = '', accounts = [], entries = [] }: Sto
   if (op === 'offline.share') return accounts;
   if (op === 'offline.append') return [account];
   return op === 'archive.append' ? entries.flatMap(({ owner, offline }) => (offline === undefined ? [] : owner)) : [];
+}
+
+/** The accounts whose logs a request gives a text. The store has that for whoever comes later. */
+export function loggedFor({ op, account = '', texts = [], entries = [] }: Storing): readonly string[] {
+  if (op === 'inbox.save') return texts.length > 0 ? [account] : [];
+  return op === 'archive.append' ? entries.flatMap(({ owner, log }) => (log === undefined ? [] : owner)) : [];
 }
 
 export function note(verdict: Verdict, sentence: string | undefined, of: string): void {

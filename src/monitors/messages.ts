@@ -12,7 +12,7 @@ import { kindOf } from '../core/stanzas/kind.ts';
 import { childIn, ownChildren } from '../core/stanzas/stanza.ts';
 import { NS } from '../core/xml/namespaces.ts';
 import { unpack } from '../core/xml/packed.ts';
-import { Memory, MOST_MESSAGES, MOST_WAITING, note, storedFor } from './message-memory.ts';
+import { loggedFor, Memory, MOST_MESSAGES, MOST_WAITING, note, storedFor } from './message-memory.ts';
 import type { Message, Storing, Verdict } from './message-memory.ts';
 import { judgeReach } from './message-reach.ts';
 import type { Session, Sessions } from './sessions.ts';
@@ -224,7 +224,8 @@ export class Messages {
   }
 
   #noteStored(operation: Storing): void {
-    for (const account of storedFor(operation)) this.#memory.storedAt.set(account, this.#step);
+    for (const account of [...storedFor(operation), ...loggedFor(operation)])
+      this.#memory.storedAt.set(account, this.#step);
     // What was under way to an account goes with it.
     if (operation.op === 'account.remove') this.paused();
   }

@@ -12,7 +12,7 @@ import { MOST_MESSAGES, storedFor } from './message-memory.ts';
 import type { Fault, Watch } from './monitor.ts';
 import { sessionsOf } from './sessions.ts';
 import type { Session, Sessions } from './sessions.ts';
-import { isDelivery, isReceiver, isRoute } from './tags.ts';
+import { isDelivery, isReader, isReceiver, isRoute } from './tags.ts';
 
 export class StoredArrive implements Watch {
   premises = 0;
@@ -41,12 +41,20 @@ export class StoredArrive implements Watch {
   moved(transition: Transition): void {
     this.#sessions.moved(transition);
     const { machine, of, from, to } = transition;
+    if (machine === 'reader') return this.#noteReader(transition);
     if (machine === 'receiver' && isReceiver(to, 'fetching')) this.#fetching.add(of);
     else if (machine === 'delivery' && isDelivery(to, 'closed')) this.#fetching.delete(of);
     if (from === to || (machine !== 'delivery' && machine !== 'presence')) return;
     if (machine === 'delivery' && isDelivery(to, 'waiting')) this.#waiting.add(of);
     else if (machine === 'delivery') this.#waiting.delete(of);
     this.#review(bareOf(of));
+  }
+
+  #noteReader({ of, from, to }: Transition): void {
+    if (isReader(to, 'fetching')) this.#fetching.add(of);
+    if (isReader(to, 'waiting')) this.#waiting.add(of);
+    else this.#waiting.delete(of);
+    if (from !== to) this.#review(bareOf(of));
   }
 
   paused(): void {
@@ -97,7 +105,7 @@ export class StoredArrive implements Watch {
   }
 
   #noteRequest({ operation, request }: Extract<Effect, { type: 'store' }>): void {
-    if (operation.op === 'offline.read' || operation.op === 'account.remove') {
+    if (operation.op === 'offline.read' || operation.op === 'inbox.read' || operation.op === 'account.remove') {
       this.#isUnread.set(operation.account, false);
       this.#newestCount.delete(operation.account);
     } else if (operation.op === 'account.read' && this.#sessions.of(operation.account).length === 0) {

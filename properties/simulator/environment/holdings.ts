@@ -47,11 +47,15 @@ export class Holdings {
     const named = this.#namedIn(request);
     if (request.op === 'offline.append' && reply === 'stored') commit(named[0], request.aside ? 'aside' : 'offline');
     if (request.op === 'offline.append' && reply === 'full' && !request.aside) commit(named[0], 'full');
-    for (const [index, { owner }] of request.op === 'archive.append' ? request.entries.entries() : []) {
+    if (request.op === 'inbox.save') for (const stanza of named) commit(stanza, 'offline');
+    for (const [index, { owner, log }] of request.op === 'archive.append' ? request.entries.entries() : []) {
       const outcome = (reply as ArchiveOutcome[])[index];
       if (typeof outcome !== 'object') continue;
       this.#archived.set(`${owner} ${outcome.id}`, named[index]);
-      commit(named[index], outcome.waits === true ? 'offline' : outcome.id === 0 ? 'full' : undefined);
+      commit(
+        named[index],
+        outcome.waits === true || log !== undefined ? 'offline' : outcome.id === 0 ? 'full' : undefined,
+      );
     }
   }
 
@@ -61,7 +65,7 @@ export class Holdings {
     const { at: site, concerns } = failure;
     const named = this.#namedIn(request).filter((stanza) => stanza !== undefined);
     const isConcerned = (stanza: Stanza): boolean => !concerns?.size || concerns.has(ownerOf(stanza));
-    const isAboutMessages = /^(note|offline|archive\.read|account|privacy\.read)/.test(request.op);
+    const isAboutMessages = /^(note|offline|inbox|archive\.read|account|privacy\.read)/.test(request.op);
     const stanzas = named.length > 0 || !isAboutMessages ? named : this.#heldAt(site).filter(isConcerned);
     for (const stanza of named) this.#hold({ site }, stanza);
     this.#record({ type: 'destroyed', failure, stanzas });
@@ -72,6 +76,7 @@ export class Holdings {
     const stanzaOf = ({ xml }: { readonly xml: string }): Stanza | undefined =>
       messageItemOf(parse(xml), this.#messages);
     if (request.op === 'archive.append') return request.entries.map(stanzaOf);
+    if (request.op === 'inbox.save') return request.texts.map((text) => ('xml' in text ? stanzaOf(text) : undefined));
     if (request.op !== 'offline.append') return [];
     return [
       request.archived === undefined ? stanzaOf(request) : this.#archived.get(`${request.account} ${request.archived}`),

@@ -8,6 +8,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { lockoutSince } from '../accounts/lockout.ts';
 import type { Lockout } from '../accounts/lockout.ts';
+import { loadLog } from '../inbox/loading.ts';
 import { invariant } from '../support/invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { askNode } from '../kernel/home.ts';
@@ -101,6 +102,7 @@ export function* restoreHandoffState(kernel: Kernel, { config }: Notes, all: rea
   function* load({ owner, account: moved, at }: OwnedState): Task {
     const account = yield* acquire(kernel, owner);
     accounts.push(account);
+    if (moved !== undefined && kernel.inboxes.keepsLogs) yield* loadLog(kernel, account);
     if (moved?.roster !== undefined) yield* rosterOf(account);
     const lockout = yield* lockoutSince(owner, at);
     if (lockout !== undefined) lockouts.set(owner, lockout);

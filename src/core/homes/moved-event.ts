@@ -11,7 +11,7 @@ export interface MovedEvent {
 }
 
 /** @returns no fields for any other message */
-export function packEvent({ event, account }: Entry): MovedEvent {
+export function packEvent({ event, account }: Pick<Entry, 'event' | 'account'>): MovedEvent {
   if (event === undefined) return {};
   const { hasEnded, occupants } = event;
   const isLive = (session: Resource): boolean => account.resources.get(session.resourcepart) === session;
@@ -22,7 +22,7 @@ export function packEvent({ event, account }: Entry): MovedEvent {
 }
 
 /** @param resources the restored sessions of the entry's account */
-export function restoreEvent({ event }: Entry, moved: MovedEvent, resources: readonly Resource[]): void {
+export function restoreEvent({ event }: Pick<Entry, 'event'>, moved: MovedEvent, resources: readonly Resource[]): void {
   if (event === undefined) return;
   if (moved.hasEnded === true) event.hasEnded = true;
   if (moved.occupants === undefined) return;

@@ -57,7 +57,7 @@ export function restoreMachines(session: Resource, saved: SavedMachines & Pick<S
   session.route = unpackState(stepRoute, saved.route);
   // Whatever held stanzas back there, here it is the page that the session has not confirmed (`awaitStored`).
   session.delivery = unpackState(stepDelivery, {
-    value: saved.flush === undefined ? 'live' : 'confirming',
+    value: saved.flush === undefined || session.account.log !== undefined ? 'live' : 'confirming',
     context: {},
   });
   const receiver = saved.receiver ?? formerStateOf(saved.since, session.isAvailable);

@@ -16,8 +16,8 @@ const names: Partial<Record<TimerKind, string>> = {
   resumptionTimeout: 'session',
 };
 
-const nameOf = ({ jid, generation }: Resource, timer: TimerKind): string =>
-  timer === 'formerTimeout' ? `farewell ${jid}` : `${names[timer] ?? timer} ${generation}`;
+export const nameOf = ({ jid, generation }: Resource, timer: string): string =>
+  timer === 'formerTimeout' ? `farewell ${jid}` : `${names[timer as TimerKind] ?? timer} ${generation}`;
 
 function start(kernel: Kernel, session: Resource, timer: TimerKind, delayMs?: number): void {
   const expire = (): void => kernel.advance(session, { type: 'timer.expired', timer });

@@ -11,7 +11,8 @@ import type { Resource } from '../state/resources.ts';
  *  so. Afterwards it would believe in them, and nobody would tell it that they go (RFC 6121 §8.5.2.1.2). */
 export function releasePresence(host: InboxHost, session: Resource): void {
   wake(host, session);
-  for (const parcel of host.inboxes.takePresence(session)) write(host, session, parcel);
+  for (const parcel of host.inboxes.takeParcels(session, ({ kind }) => kind.name === 'presence'))
+    write(host, session, parcel);
 }
 
 /** Whether a queued stanza still goes out after privacy lists have changed. That somebody is gone is said in any case,

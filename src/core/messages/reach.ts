@@ -8,7 +8,7 @@ import type { MessageType } from '../../../machines/vocabulary.ts';
 import { idIn } from '../archive/marked.ts';
 import { archivesAccounts } from '../config/config.ts';
 import type { ChoiceHost } from '../kernel/delivery-hosts.ts';
-import { isArchived, noStoreRuleOf, routingTypeOf } from './content.ts';
+import { isArchived, isStorable, noStoreRuleOf, routingTypeOf } from './content.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { FateReason } from '../kernel/reason.ts';
@@ -119,7 +119,7 @@ export function isForStore(kernel: Kernel, element: Element, willBeArchived = is
   const isGuarded = account !== undefined && (account.exists === undefined || account.privacy !== undefined);
   if (willBeArchived) return !isGuarded || account.resources.size > 0;
   if (to.local === undefined || !isLocal(kernel, to) || isGuarded) return false;
-  return reachOf(kernel, element, to).reach === 'store';
+  return (account?.log !== undefined && isStorable(element)) || reachOf(kernel, element, to).reach === 'store';
 }
 
 /** Whether a first-level element is a message that goes straight to a room, a link or another home. These keep

@@ -6,11 +6,11 @@ import type { ChoiceHost, InboxHost } from '../kernel/delivery-hosts.ts';
 import { admits } from '../privacy/filter.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import { kinds } from '../stanzas/kind.ts';
-import { parcelAs, type Parcel } from '../state/parcel.ts';
+import { parcelAs } from '../state/parcel.ts';
 import type { Entry, Resource } from '../state/resources.ts';
 
 /** What a session gets in place of an event; undefined unless it has been in the room since the message was sent. */
-export function occupantCopyOf(host: ChoiceHost, { event }: Entry, session: Resource): Parcel | undefined {
+export function occupantCopyOf(host: ChoiceHost, { event }: Pick<Entry, 'event'>, session: Resource) {
   if (event?.occupants?.sessions.includes(session) !== true) return undefined;
   const room = parseJid(event.room);
   return room && host.isInRoom(session, room) ? parcelAs(kinds.message, event.occupants.write(session.jid)) : undefined;

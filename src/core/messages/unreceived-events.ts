@@ -12,6 +12,8 @@ export const NOTE_PAUSE_MS = 500;
 /** By room, the number that its note has. */
 type Noted = Map<BareJid, number>;
 
+type Unsaved = Pick<Entry, 'event'> & { readonly traits: { readonly isStorable: boolean } };
+
 export class UnreceivedEvents {
   readonly #kernel: InboxHost;
   readonly #askSockets: (account: BareJid) => void;
@@ -33,7 +35,7 @@ export class UnreceivedEvents {
     return this.has(account, room) ? this.#noted.get(account) : undefined;
   }
 
-  entered({ account: { jid }, event, traits }: Entry): void {
+  entered({ account: { jid }, event, traits }: Unsaved & Pick<Entry, 'account'>): void {
     if (event?.number === undefined || !traits.isStorable || this.#kernel.notes === undefined) return;
     const noted = this.#noted.get(jid) ?? new Map<BareJid, number>();
     if ((noted.get(event.room) ?? Infinity) <= event.number) return this.#kernel.notes.ensure(noted, event.room);
@@ -42,7 +44,7 @@ export class UnreceivedEvents {
     this.#updateLater(jid);
   }
 
-  left({ account }: Entry): void {
+  left({ account }: Pick<Entry, 'account'>): void {
     if (this.#noted.has(account.jid)) this.#updateLater(account.jid);
   }
 
@@ -52,7 +54,8 @@ export class UnreceivedEvents {
     for (const account of this.#stale) {
       const noted = this.#noted.get(account) ?? new Map<BareJid, number>();
       const oldest: Noted = new Map();
-      for (const { event, traits } of this.#kernel.accounts.get(account)?.inbox.entries() ?? []) {
+      const { inbox, log } = this.#kernel.accounts.get(account) ?? {};
+      for (const { event, traits } of (log?.unsaved ?? inbox?.entries() ?? []) as Iterable<Unsaved>) {
         if (event?.number !== undefined && traits.isStorable)
           oldest.set(event.room, Math.min(event.number, oldest.get(event.room) ?? Infinity));
       }

@@ -13,7 +13,7 @@ export interface StanzaCopy<R extends Recipient> extends Parcel, Pick<CopyOf<R>,
 }
 
 /** What an inbox knows of a room's event (stanzas/room-event.ts). */
-interface EventOrigin<R> {
+export interface EventOrigin<R> {
   readonly room: BareJid;
   /** The number of its message in the room's archive. */
   readonly number: number | undefined;

@@ -26,6 +26,8 @@ export interface Inboxes extends Schedule {
   readonly sockets: Map<StreamId, Resource>;
   /** How many messages the store was asked to keep for users who are away. */
   kept: number;
+  /** A login loads its account's inbox as a log (../inbox/). */
+  readonly keepsLogs: boolean;
 
   createAccount(jid: BareJid): Account;
   /** A session that has read nothing of its account's inbox. */
@@ -39,8 +41,8 @@ export interface Inboxes extends Schedule {
   /** Sends a session a stanza; while the session is held back, in its turn. */
   put(resource: Resource, parcel: Parcel): void;
   holdProbe(account: Account, probe: HeldProbe): void;
-  /** Takes the presence that is held for a session out of the backlog. */
-  takePresence(resource: Resource): readonly Parcel[];
+  /** Takes some of the stanzas that are held for a session out of the backlog. */
+  takeParcels(resource: Resource, fits: (parcel: Parcel) => boolean): readonly Parcel[];
   /** Keeps a message that is being written to a client without acknowledgements, until its transport confirms it.
    *  @returns the number by which the transport does that, if it does so by itself */
   awaitSocket(resource: Resource, parcel: Parcel): number | undefined;

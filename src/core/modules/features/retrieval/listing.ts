@@ -5,6 +5,7 @@ import type { Ranges } from '../../../../../machines/messages/ranges.ts';
 import { pageLengthOf } from '../../../config/config.ts';
 import { asideOfFetched, hadByName, hasHad, noteShown, owedTo } from '../../../host/fetching.ts';
 import type { Filter } from '../../../host/fetching.ts';
+import { readVisible, removeVisible } from '../../../inbox/fetching.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
 import { isExpired } from '../../../messages/stored.ts';
 import { admits } from '../../../privacy/filter.ts';
@@ -39,7 +40,10 @@ export class Listing {
     const wanted = this.#wanted;
     if (wanted !== undefined) this.#after = (wanted.at(-1) ?? 1) - 1;
     const maxBytes = wanted?.length === 1 ? 1 : pageLengthOf(this.#kernel.config);
-    const page = yield* ask({ op: 'offline.read', account: this.#resource.account.jid, after: this.#after, maxBytes });
+    const [{ reader, account }, after] = [this.#resource, this.#after];
+    const page = yield* reader === undefined
+      ? ask({ op: 'offline.read', account: account.jid, after, maxBytes })
+      : readVisible(this.#kernel, reader, after, maxBytes);
     const messages = page.messages.filter((message) => this.#take(message));
     // Noted page by page, since presence may come in the middle of a long fetch.
     noteShown(retrievalOf(this.#resource), this.ranges);
@@ -76,6 +80,7 @@ const listHad = (kernel: Kernel, resource: Resource): Listing => new Listing(ker
 /** The last kept message that a session's name has had; 0 if there is none. A store need not say that by itself. */
 export function* findLastHad(kernel: Kernel, resource: Resource): Task<number> {
   const { account, resourcepart } = resource;
+  if (resource.reader !== undefined) return 0;
   const page = yield* ask({ op: 'offline.read', account: account.jid, after: 0, maxBytes: 1, resource: resourcepart });
   if (page.lastHad !== undefined || page.start !== undefined) return page.lastHad ?? 0;
   return (yield* listHad(kernel, resource).finish()).ranges.at(-1)?.upTo ?? 0;
@@ -104,6 +109,7 @@ export function* remove(kernel: Kernel, resource: Resource, ranges: Ranges): Tas
   const account = resource.account.jid;
   const aside = asideOfFetched(kernel, resource);
   kernel.modules.storedReceived?.(resource.account, true);
-  yield* ask({ op: 'offline.remove', account, ranges, ...(aside && { aside }) });
+  if (resource.reader === undefined) yield* ask({ op: 'offline.remove', account, ranges, ...(aside && { aside }) });
+  else yield* removeVisible(kernel, resource.reader, ranges) ?? [];
   kernel.modules.storedReceived?.(resource.account, false);
 }

@@ -1,0 +1,109 @@
+/** Writes the copies of a log as stanzas, and tells the log their receipts. Spec: XEP-0198 §4, XEP-0203, XEP-0280 §6,
+ *  XEP-0313 §6.3, DESIGN D11, D33. Not here: which copy is due (machines/inbox/writer.ts). @module */
+import { parse } from 'ltx';
+import { noteLog } from '../../../machines/account/advance.ts';
+import type { Copy } from '../../../machines/inbox/state.ts';
+import { pageLengthOf } from '../config/config.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { advanceOutbox, write } from '../kernel/write.ts';
+import { wrapped } from '../messages/carbons.ts';
+import { hasEnded, stamp, stamped } from '../messages/offline.ts';
+import { tracked } from '../messages/receipts.ts';
+import { followUp } from '../messages/report.ts';
+import { occupantCopyOf } from '../messages/room-events.ts';
+import { noteLeft } from '../messages/unreceived.ts';
+import { withDelay } from '../stanzas/delay.ts';
+import { kinds } from '../stanzas/kind.ts';
+import { readdressed } from '../stanzas/stanza.ts';
+import { parcelAs, parcelOf } from '../state/parcel.ts';
+import type { Parcel } from '../state/parcel.ts';
+import type { Resource } from '../state/resources.ts';
+import { announce, announceDelivered, announceReturned } from './announce.ts';
+import { MessageEntry, sessionOf } from './entry.ts';
+import type { ParcelEntry } from './entry.ts';
+
+/** Whether less than a page is on its way to a session. */
+export const hasRoomForPage = ({ config }: Kernel, { outbox, socket }: Resource): boolean =>
+  ((outbox ?? socket)?.length ?? 0) < pageLengthOf(config);
+
+export function writeCopy(kernel: Kernel, copy: Copy): void {
+  if (copy.entry instanceof MessageEntry) writeMessage(kernel, copy, copy.entry);
+  else writeParcel(kernel, copy, copy.entry as ParcelEntry);
+}
+
+/** The log is done with such a stanza at its write, except that a login keeps the messages which it may have to write
+ *  again. */
+function writeParcel(kernel: Kernel, copy: Copy, entry: ParcelEntry): void {
+  const [session, { parcel, isWritten }] = [sessionOf(copy), entry];
+  const { receipt, kind, xml, at = kernel.at } = parcel;
+  entry.isWritten = true;
+  const isKept = kind.name === 'message' && copy.reader.login !== undefined && !session.acknowledges;
+  const isLate = session.isDraining && (receipt !== undefined || !session.canWrite);
+  noteLog(kernel, session.account, { type: isKept ? 'copy.confirmed' : 'copy.acknowledged', copy });
+  if (isWritten) write(kernel, session, parcelAs(kind, withDelay(xml, kind, kernel.config.domain, at)));
+  else if (isLate) receipt?.(false);
+  else write(kernel, session, parcel);
+}
+
+function parcelFor(kernel: Kernel, copy: Copy, entry: MessageEntry): Parcel {
+  const [session, { xml, kind, to, at }] = [sessionOf(copy), entry];
+  const forOccupant = copy.isCopied ? occupantCopyOf(kernel, entry, session) : undefined;
+  if (forOccupant !== undefined) return forOccupant;
+  if (copy.reason === 'copied')
+    return parcelAs(kinds.carbon, wrapped('received', to.bare, entry.about?.type ?? 'chat', xml)(session.jid));
+  if (entry.fate === 'stored') {
+    followUp(kernel, xml, to.bare, { code: 'sent-from-store', session: session.jid });
+    return parcelAs(kinds.stored, kind === kinds.stored ? xml : stamped(kernel, parse(xml), at));
+  }
+  const isReaddressed = entry.isShared && copy.reason === 'named' && session.jid !== to.full;
+  const isLate = copy.repeats > 0 || (copy.reason === 'earlier' && entry.about !== undefined);
+  if (!isReaddressed && !isLate) return parcelAs(kind, xml);
+  const message = isReaddressed ? readdressed(parse(xml), { to: session.jid }) : parse(xml);
+  if (isLate) stamp(kernel, message, at);
+  return parcelOf(message);
+}
+
+function writeMessage(kernel: Kernel, copy: Copy, entry: MessageEntry): void {
+  const [session, isEarlier] = [sessionOf(copy), copy.reason === 'earlier'];
+  if (isEarlier && copy.reader.inbox.needs.isAside(copy.position) && hasEnded(kernel, entry)) {
+    noteLog(kernel, session.account, { type: 'copy.lost', copy });
+    return void noteLog(kernel, session.account, { type: 'texts.lost', positions: [copy.position] });
+  }
+  const isRead = isEarlier && session.cursor.hasFetched(entry.archived);
+  if (isRead && session.outbox?.hasArchiveResult !== true) return settleCopy(kernel, copy, 'copy.confirmed');
+  const parcel = awaitReceipt(kernel, copy, parcelFor(kernel, copy, entry));
+  announce(kernel, entry);
+  write(kernel, session, tracked(session, entry, parcel));
+  if (isEarlier && !hasRoomForPage(kernel, session)) advanceOutbox(kernel, session, { type: 'ack.wanted' });
+}
+
+/** Makes the parcel whose receipt settles a copy. For one in a socket, that receipt only says that it is written. */
+export function awaitReceipt(kernel: Kernel, copy: Copy, { xml, kind }: Parcel): Parcel {
+  const [session, entry, { repeats }] = [sessionOf(copy), copy.entry as MessageEntry, copy];
+  // A login may have been written the copy again, and then only that write counts.
+  const isCurrent = (): boolean => copy.stage === 'sent' && copy.repeats === repeats;
+  const confirmation = (isSent: boolean): void => {
+    if (!isCurrent()) return;
+    if (!isSent) announceReturned(kernel, copy);
+    settleCopy(kernel, copy, isSent ? 'copy.confirmed' : 'copy.lost');
+  };
+  const receipt = (isReceived: boolean): void => {
+    if (!isCurrent()) return;
+    if (isReceived) announceDelivered(kernel, copy, parcel);
+    if (parcel.sequence === undefined) return settleCopy(kernel, copy, isReceived ? 'copy.acknowledged' : 'copy.lost');
+    (parcel.waiters ??= []).push(confirmation);
+    if (session.socket?.confirms === false) kernel.inboxes.add('toAsk', session);
+  };
+  const parcel: Parcel = { xml, kind, receipt, at: entry.at, entry, sequence: undefined };
+  return parcel;
+}
+
+function settleCopy(kernel: Kernel, copy: Copy, type: 'copy.acknowledged' | 'copy.confirmed' | 'copy.lost'): void {
+  const [entry, { account }] = [copy.entry as MessageEntry, sessionOf(copy)];
+  const isFirst = type !== 'copy.lost' && !entry.isReceived;
+  entry.isReceived ||= isFirst;
+  if (isFirst && entry.fate === 'stored') account.hasReceivedStored = true;
+  else if (isFirst) kernel.modules.messageEnded?.(entry);
+  if (isFirst) noteLeft(kernel, account.jid, entry.archived);
+  noteLog(kernel, account, { type, copy });
+}

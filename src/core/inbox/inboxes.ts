@@ -1,0 +1,99 @@
+/** Answers the rest of the core from the accounts' logs. Not here: what each method promises (state/inboxes.ts).
+ *  @module */
+import type { Element } from 'ltx';
+import { noteLog } from '../../../machines/account/advance.ts';
+import { copiesOf, isUnsent } from '../../../machines/inbox/copies.ts';
+import type { Copy } from '../../../machines/inbox/state.ts';
+import { sendersOf } from '../../../machines/messages/entry.ts';
+import type { BareJid } from '../../../machines/vocabulary.ts';
+import { CoreInboxes } from '../host/inboxes.ts';
+import { write } from '../kernel/write.ts';
+import type { Inboxes } from '../state/inboxes.ts';
+import type { Parcel } from '../state/parcel.ts';
+import type { Account, Resource } from '../state/resources.ts';
+import { MessageEntry, ParcelEntry } from './entry.ts';
+
+const messagesOf = ({ log }: Account): MessageEntry[] =>
+  [...(log?.entries.values() ?? [])].filter((entry) => entry instanceof MessageEntry);
+
+const unsentOf = ({ reader }: Resource): Copy[] =>
+  reader === undefined || reader.unsentSize === 0 ? [] : copiesOf(reader).filter(isUnsent);
+
+export class LogInboxes extends CoreInboxes {
+  override readonly keepsLogs = true;
+
+  override admit(): undefined {}
+
+  override put(session: Resource, parcel: Parcel): void {
+    const [{ host }, { reader, account, isDraining }] = [this, session];
+    parcel.at ??= host.at;
+    // A login may have to write its messages again, which it does from the log.
+    const isKept = parcel.kind.name === 'message' && reader?.login !== undefined && !session.acknowledges;
+    // A draining session must get stanzas such as a room's goodbye before its route closes, so they are not held.
+    if (reader === undefined || isDraining || !(session.isHeldBack || isKept)) return write(host, session, parcel);
+    // The session may have closed by the end of another account's step.
+    if ((host.steps.account ?? account) !== account) return host.steps.defer(() => this.put(session, parcel));
+    noteLog(host, account, { type: 'stanza.accepted', entry: new ParcelEntry(parcel), reader });
+  }
+
+  override takeParcels(session: Resource, fits: (parcel: Parcel) => boolean): readonly Parcel[] {
+    return unsentOf(session).flatMap((copy) => {
+      const { entry } = copy;
+      if (!(entry instanceof ParcelEntry) || !fits(entry.parcel)) return [];
+      entry.isWritten = true;
+      noteLog(this.host, session.account, { type: 'copy.acknowledged', copy });
+      return entry.parcel;
+    });
+  }
+
+  /** A message also ends the wait for earlier ones, which only the log can do. */
+  override isBehind(account: Account, message: Element): boolean {
+    const { log } = account;
+    if (log === undefined) return false;
+    if (log.blocked.size > 0 && sendersOf(message.attrs).some((sender) => log.blocked.has(sender))) return true;
+    return log.needs.open.size + log.needs.aside.size > 0 && log.readers.some(({ state }) => state.hasTag('waiting'));
+  }
+
+  override mayHaveOpen({ log }: Account): boolean {
+    return log === undefined || log.needs.open.size > 0;
+  }
+
+  override openIn(account: Account): readonly MessageEntry[] {
+    return messagesOf(account).filter(({ isStorable, isReceived, fate }) => isStorable && !isReceived && !fate);
+  }
+
+  override mayOwe(session: Resource, fits: (xml: string) => boolean): boolean {
+    const isOwed = ({ entry, position, reader }: Copy): boolean =>
+      entry instanceof MessageEntry
+      && entry.fate !== 'stored'
+      && !entry.kind.isBroadcast
+      && reader.inbox.needs.isOpen(position)
+      && fits(entry.xml);
+    return session.isHeldBack || (session.reader !== undefined && copiesOf(session.reader).some(isOwed));
+  }
+
+  override broadcastsTo(session: Resource): readonly Pick<Parcel, 'xml' | 'waiters'>[] {
+    const unsent = unsentOf(session).map(({ entry }) => entry);
+    const held = unsent.filter((entry) => entry.traits.routingType === 'groupchat') as MessageEntry[];
+    return [...super.broadcastsTo(session), ...held];
+  }
+
+  override rewrite(account: Account, rewrite: Parameters<Inboxes['rewrite']>[1]): void {
+    for (const entry of messagesOf(account)) {
+      const xml = rewrite(entry.xml, entry.at, entry.stanza);
+      if (xml === undefined) continue;
+      entry.xml = xml;
+      delete entry.event?.sharedText;
+      delete entry.event?.occupants;
+    }
+  }
+
+  override queuedFor({ reader }: Resource): readonly Parcel[] {
+    return reader === undefined ? [] : copiesOf(reader).flatMap(({ entry }) => (entry as ParcelEntry).parcel ?? []);
+  }
+
+  override endEvents(room: BareJid): void {
+    for (const account of this.host.accounts.values())
+      for (const { event } of messagesOf(account)) if (event?.room === room) event.hasEnded = true;
+  }
+}

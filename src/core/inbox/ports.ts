@@ -1,0 +1,135 @@
+/** Makes the core the host of one account's log. Not here: what each port promises (machines/inbox/state.ts).
+ *  @module */
+import { parse } from 'ltx';
+import { noteLog } from '../../../machines/account/advance.ts';
+import type { RangeSet } from '../../../machines/inbox/range-set.ts';
+import { stepReader } from '../../../machines/inbox/reader.ts';
+import { Reader } from '../../../machines/inbox/state.ts';
+import type {
+  Copy,
+  Entry,
+  Inbox,
+  InboxTimer,
+  Limits,
+  Ports,
+  ReaderTimer,
+  Save,
+} from '../../../machines/inbox/state.ts';
+import { delayOf } from '../../../machines/inbox/steps.ts';
+import { nameOf } from '../host/timers.ts';
+import type { Kernel } from '../kernel/kernel.ts';
+import { bounceUnstored } from '../messages/fate.ts';
+import { occupantCopyOf } from '../messages/room-events.ts';
+import { eventNotesOf } from '../messages/unreceived.ts';
+import { admits } from '../privacy/filter.ts';
+import type { Account, Resource } from '../state/resources.ts';
+import { announceLeft, announceReturned, announceStored } from './announce.ts';
+import { hasRoomForPage, writeCopy } from './copies.ts';
+import { MessageEntry } from './entry.ts';
+import type { ParcelEntry } from './entry.ts';
+import { readTexts, saveLedger } from './storage.ts';
+
+const MOST_NAMES = 32;
+const MOST_PER_READ = 1_000;
+
+export class LogPorts implements Ports {
+  readonly #kernel: Kernel;
+  readonly #account: Account;
+
+  constructor(kernel: Kernel, account: Account) {
+    this.#kernel = kernel;
+    this.#account = account;
+  }
+
+  /** The configuration can change while the server runs. */
+  get limits(): Limits {
+    const waiting = this.#kernel.config.offlineLimit;
+    return { waiting, names: MOST_NAMES, page: MOST_PER_READ, setsAside: this.#account.canSetAside };
+  }
+
+  canWrite(session: Resource): boolean {
+    // Nothing may be written to a new session before the result of its binding.
+    return session.canWrite && session.isReachable && !session.stream.state.hasTag('negotiating');
+  }
+
+  canCatchUp(session: Resource): boolean {
+    return hasRoomForPage(this.#kernel, session);
+  }
+
+  filterOf(session: Resource): ReturnType<Ports['filterOf']> {
+    if (this.#account.privacy === undefined) return undefined;
+    return (entry) =>
+      admits(this.#kernel, session, (entry as MessageEntry).stanza ?? parse((entry as MessageEntry).xml));
+  }
+
+  isCopiedTo(session: Resource, entry: MessageEntry): boolean {
+    if (entry.event?.occupants !== undefined) return occupantCopyOf(this.#kernel, entry, session) !== undefined;
+    return session.hasCarbons && entry.traits.hasCarbons && session.jid !== entry.stanza?.attrs.from;
+  }
+
+  write(copy: Copy): void {
+    writeCopy(this.#kernel, copy);
+  }
+
+  read(log: Inbox, positions: RangeSet): void {
+    readTexts(this.#kernel, this.#account, log, positions);
+  }
+
+  save(_: Inbox, save: Save): void {
+    saveLedger(this.#kernel, this.#account, save);
+  }
+
+  secured(entry: MessageEntry): void {
+    const { stanza, position, onSecured } = entry;
+    if (stanza !== undefined && this.#account.log?.needs.isOpen(position) === true) announceStored(this.#kernel, entry);
+    if (entry.event !== undefined) eventNotesOf(this.#kernel).left({ account: this.#account });
+    onSecured?.();
+  }
+
+  left(entry: Entry): void {
+    if (entry instanceof MessageEntry) return announceLeft(this.#kernel, this.#account.log as Inbox, entry);
+    const { parcel, isWritten } = entry as ParcelEntry;
+    if (!isWritten) parcel.receipt?.(false);
+  }
+
+  /** The full JID of a closed session may be another's, to which observers would attribute the step. */
+  transit(
+    { jid, isClosed }: Resource,
+    ...[state, event]: Parameters<typeof stepReader>
+  ): ReturnType<typeof stepReader> {
+    return isClosed ? stepReader(state, event) : this.#kernel.transit('reader', jid, stepReader, state, event);
+  }
+
+  withdrawn(copy: Copy): void {
+    const [entry, { session, inbox }] = [copy.entry as MessageEntry, copy.reader];
+    // A client that has asked for a session is written its messages again.
+    if (!session.isDraining && !session.isDetached) return;
+    entry.isReceived = !inbox.needs.isOpen(copy.position);
+    announceReturned(this.#kernel, copy);
+  }
+
+  returnToSender({ xml, to }: MessageEntry): void {
+    this.#kernel.steps.defer(() => bounceUnstored(this.#kernel, parse(xml), to));
+  }
+
+  gaveUp(_: Inbox, positions: RangeSet): void {
+    this.#kernel.observers.onExpiry?.({ account: this.#account.jid, count: positions.size });
+  }
+
+  forgot(): void {}
+
+  startTimer(subject: Inbox | Reader, timer: InboxTimer | ReaderTimer): void {
+    const [kernel, account, reader] = [this.#kernel, this.#account, subject instanceof Reader ? subject : undefined];
+    const delayMs = delayOf(timer, kernel.config.offlineWait);
+    const expire = (): void => void noteLog(kernel, account, { type: 'timer.expired', timer, reader });
+    if (delayMs !== undefined) kernel.startTimer(this.#nameOf(subject, timer), timer, expire, delayMs);
+  }
+
+  cancelTimer(subject: Inbox | Reader, timer: InboxTimer | ReaderTimer): void {
+    this.#kernel.cancelTimer(this.#nameOf(subject, timer));
+  }
+
+  #nameOf(subject: Inbox | Reader, timer: InboxTimer | ReaderTimer): string {
+    return subject instanceof Reader ? nameOf(subject.session as Resource, timer) : `${timer} ${this.#account.jid}`;
+  }
+}
