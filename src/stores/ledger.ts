@@ -73,7 +73,8 @@ export const wantedIn = (ledger: LedgerRecord, after: number | undefined): Range
  *  @internal */
 export function offlinePage(all: Iterable<LogMessage>, ledger: LedgerRecord, maxBytes: number): OfflinePage {
   const { messages, more } = pageOf(all, maxBytes);
-  const plain = ({ asideAt, room: _room, ...message }: LogMessage): OfflineMessage => {
+  const plain = ({ asideAt, ...message }: LogMessage): OfflineMessage => {
+    delete message.room;
     if (!includes(ledger.aside, message.sequence)) return message;
     const had = ledger.had.filter(([, positions]) => includes(positions, message.sequence)).map(([name]) => name);
     return { ...message, aside: { had, at: asideAt ?? message.at } };
@@ -85,3 +86,21 @@ export function offlinePage(all: Iterable<LogMessage>, ledger: LedgerRecord, max
  *  @internal */
 export const surplusOf = (positions: readonly number[], limit: number): readonly number[] =>
   positions.slice(0, Math.max(0, positions.length - limit));
+
+/** The positions up to the head that nobody needs.
+ *  @internal */
+export const gapsIn = (ledger: LedgerRecord): Ranges =>
+  union(neededIn(ledger).map(({ after }, index, all) => ({ after: all[index - 1]?.upTo ?? 0, upTo: after })));
+
+/** A ledger as a database has it.
+ *  @internal */
+export type LedgerRow = { readonly head: number } & Readonly<Record<'open' | 'aside' | 'had', string>>;
+
+/** @internal */
+export function rowOf({ head, open, aside, had }: LedgerRecord): LedgerRow {
+  return { head, open: JSON.stringify(open), aside: JSON.stringify(aside), had: JSON.stringify(had) };
+}
+
+/** @internal */
+export const ledgerIn = ({ head, open, aside, had }: LedgerRow): LedgerRecord =>
+  JSON.parse(`{"head":${head},"open":${open},"aside":${aside},"had":${had}}`) as LedgerRecord;

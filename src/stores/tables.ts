@@ -24,6 +24,7 @@ export const tables = [
   'offline',
   'offline_exempt',
   'aside',
+  'ledger',
   'node',
   'item',
   'note',

@@ -58,6 +58,9 @@ const shifted = (ranges: Ranges, by: number): Ranges =>
     prefix(Infinity),
   );
 
+const withoutAside = <T extends { readonly aside?: unknown }>(terms: T): T =>
+  Object.fromEntries(Object.entries(terms).filter(([key]) => key !== 'aside')) as T;
+
 /** Moves the drawn positions to the end of each account's log, and gives positions to archived messages. From an
  *  account's first such request on, none has `aside`. */
 export function withPositions(history: readonly (readonly StoreRequest[])[]): StoreRequest[][] {
@@ -68,10 +71,8 @@ export function withPositions(history: readonly (readonly StoreRequest[])[]): St
     heads.set(account, (heads.get(account) ?? 0) + by);
     return heads.get(account) as number;
   };
-  const plain = <T extends { readonly aside?: unknown }>(terms: T, ...accounts: readonly string[]): T => {
-    const { aside: _aside, ...rest } = terms;
-    return accounts.some((account) => converted.has(account)) ? (rest as T) : terms;
-  };
+  const plain = <T extends { readonly aside?: unknown }>(terms: T, account: string): T =>
+    converted.has(account) ? withoutAside(terms) : terms;
   const fit = (request: StoreRequest): StoreRequest => {
     switch (request.op) {
       case 'offline.append':
@@ -79,7 +80,8 @@ export function withPositions(history: readonly (readonly StoreRequest[])[]): St
         return plain(request, request.account);
       case 'offline.share':
         for (const account of request.accounts) advance(account);
-        return plain(request, ...request.accounts);
+        // Stores differ in whether an event that is forgotten at once takes a position.
+        return withoutAside(request);
       case 'offline.remove':
         return plain(request, request.account);
       case 'archive.append': {

@@ -18,8 +18,8 @@ export interface ArchiveEntry {
   readonly formerId?: string;
   /** The event for webhooks, which is kept if and only if the entry is. */
   readonly eventJson?: string;
-  /** Its place in the account's log, which the asker has in memory (inbox-operations.ts). It never comes with `offline`.
-   *  It is above all positions that the store knows of. `room` is that of the server's invitation, which is exempt. */
+  /** Its place in the account's log, which the asker has in memory (inbox-operations.ts). It never comes with
+   *  `offline`, and is above all that the store knows of. `room` is that of the server's exempt invitation. */
   readonly log?: { readonly position: number; readonly room?: BareJid };
   /** It waits for the account as well, as `offline.append` has it. Its text is kept once. With `required` the entry
    *  is not archived either when `limit` messages wait already. */

@@ -85,7 +85,10 @@ function derivedLedger({ offline, offlineSequence: head }: Queue): LedgerRecord 
 function convert(account: Queue): void {
   if (account.ledger !== undefined) return;
   account.ledger = derivedLedger(account);
-  account.offline = account.offline.map((row) => ({ ...row, asideAt: row.aside?.at }));
+  // A database forgets that a message is exempt when it sets it aside without a ledger, unless it is an event.
+  account.offline = account.offline.map((row) =>
+    row.aside ? { ...row, asideAt: row.aside.at, isExempt: row.shared && true } : row,
+  );
 }
 
 /** Puts a row at its position, unless that has one. */

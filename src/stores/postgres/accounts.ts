@@ -2,7 +2,10 @@
  *  (procedure.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { RosterRecord } from '../../core/store/store.ts';
+import { uncountedSql } from '../ledger-sql.ts';
+import { mostCounted } from '../ledger.ts';
 import { noAccount } from '../operations.ts';
+import { lastUncounted, ownerId } from './logs.ts';
 import { nodeOfPerson } from './nodes.ts';
 import { accountId, all, found, ifBeyondAscii, one, parsed, refuse } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
@@ -25,6 +28,8 @@ const changingRoster = (statement: string) => ({
   reply: (version: number | null, { account }: OfAccount): number => version ?? refuse(noAccount(account)),
 });
 
+const isWanted = `(offline_waiting >= _waiting OR ${lastUncounted} IS NOT NULL)`;
+
 /** A text as a part of a pattern of LIKE. */
 const literal = (text: string): string => text.replace(/[\\%_]/g, '\\$&');
 
@@ -32,9 +37,13 @@ const literal = (text: string): string => text.replace(/[\\%_]/g, '\\$&');
 export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster' | 'document' | 'privacy'> = {
   'account.read': {
     sql: one(`
-      SELECT ARRAY[offline_waiting, (SELECT count(*) FROM aside WHERE aside.account = account.id), guarded,
-        CASE WHEN offline_waiting > 0 THEN offline_shared + exempt_of(id) ELSE 0 END]
-      FROM account WHERE jid = r->>'account'`),
+      SELECT ARRAY[waiting, coalesce(
+          (SELECT cardinality(positions_in(id, ${ownerId}, aside::jsonb, ${mostCounted}))
+            FROM ledger WHERE ledger.account = account.id AND aside <> '[]'),
+          (SELECT count(*) FROM aside WHERE aside.account = account.id)),
+        guarded, CASE WHEN waiting > 0 THEN offline_shared + exempt_of(id) ELSE 0 END]
+      FROM account, LATERAL (SELECT offline_waiting + count(*) ${uncountedSql}) AS counted (waiting)
+      WHERE jid = r->>'account'`),
     reply: (row: readonly number[] | null) => {
       const [offline = 0, aside = 0, guarded, exempt = 0] = row ?? [];
       return {
@@ -82,12 +91,12 @@ export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster
         _waiting int := coalesce((r->>'hasOffline')::boolean, false)::int; _page text[]; _total bigint;
       BEGIN
         _page := ARRAY(
-          SELECT jid FROM account WHERE jid LIKE _pattern AND offline_waiting >= _waiting AND jid > _after
+          SELECT jid FROM account WHERE jid LIKE _pattern AND ${isWanted} AND jid > _after
           ORDER BY jid LIMIT _limit);
         IF _after = '' AND cardinality(_page) < _limit THEN _total := cardinality(_page);
         ELSIF r->>'search' = '' AND _waiting = 0 THEN
           _total := (SELECT coalesce(sum(count), 0) FROM account_count WHERE domain = r->>'domain');
-        ELSE _total := (SELECT count(*) FROM account WHERE jid LIKE _pattern AND offline_waiting >= _waiting);
+        ELSE _total := (SELECT count(*) FROM account WHERE jid LIKE _pattern AND ${isWanted});
         END IF;
         RETURN jsonb_build_object('accounts', _page, 'total', _total);
       END`,
@@ -110,6 +119,7 @@ export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster
       DECLARE _gone account; _texts bigint[] := ARRAY(SELECT shared FROM offline WHERE account = ${accountId});
       BEGIN
         IF r->>'onlyFromNodes' = 'true' THEN PERFORM leave_others_nodes(r->>'account'); RETURN 'false'; END IF;
+        PERFORM catch_up(r->>'account');
         DELETE FROM account WHERE jid = r->>'account' RETURNING * INTO _gone;
         IF NOT FOUND THEN RETURN 'false'; END IF;
         -- An empty roster is another than the last one of the same name.

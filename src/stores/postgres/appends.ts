@@ -19,22 +19,23 @@ export interface Sendable {
   readonly rows?: number | undefined;
   /** The request, if its text is a row of a run (../aside-runs.ts). */
   readonly aside?: AsideAppend | undefined;
-  /** The request neither reads nor changes archives, accounts or rooms, so entries may pass it in a transaction. */
+  /** Later entries may pass the request in a transaction, since that changes the outcome of neither. */
   readonly isApart?: boolean | undefined;
 }
 
 /** The entries of a request as rows; undefined where they have to go one by one.
  *  @internal */
 export function rowsOf(entries: readonly ArchiveEntry[]): Sendable | undefined {
-  if (entries.length === 0 || entries.some(({ offline, at }) => offline !== undefined || !Number.isSafeInteger(at)))
-    return undefined;
-  const rows = entries.map(({ owner, peer, sender, xml, formerId, at, eventJson }, index) => {
+  const isSingular = ({ offline, log, at }: ArchiveEntry): boolean =>
+    offline !== undefined || log?.room !== undefined || !Number.isSafeInteger(at);
+  if (entries.length === 0 || entries.some(isSingular)) return undefined;
+  const rows = entries.map(({ owner, peer, sender, xml, formerId, at, eventJson, log }, index) => {
     // UTF-8 has no lone surrogates.
     const [bare, resource] = partsOf(peer.toWellFormed());
     // The two sides of a message have one text, and to parse it is much of what a row costs.
     const text = xml === entries[index - 1]?.xml ? null : xml.toWellFormed();
     const [own, author, former] = [owner.toWellFormed(), sender?.toWellFormed(), formerId?.toWellFormed()];
-    const row = [own, bare, resource, author, text, former, at, firstAt(at)];
+    const row = [own, bare, resource, author, text, former, at, firstAt(at), log?.position];
     return eventJson === undefined ? row : [...row, eventJson];
   });
   return { text: JSON.stringify(rows).slice(1, -1), rows: rows.length };
@@ -115,7 +116,7 @@ export const appendFunction = (use: Use): string =>
       _ids bigint[]; _count bigint; _id bigint; _last bigint; _has_events boolean; _rooms text[];
     BEGIN
       SELECT array_agg(value->>0), array_agg(value->>1), array_agg(value->>4), array_agg((value->7)::bigint),
-        bool_or(jsonb_array_length(value) > 8),
+        bool_or(jsonb_array_length(value) > 9),
         array_agg(value->>0) FILTER (WHERE value->0 = value->1)
       INTO _owner_jids, _peer_jids, _texts, _leasts, _has_events, _rooms FROM jsonb_array_elements(_rows);
       _owners := ${numbersOf('owner', use)};
@@ -147,8 +148,8 @@ export const appendFunction = (use: Use): string =>
         CONTINUE WHEN _owners[_n] IS NULL;
         _last := greatest(_last + 1, _ids[_n]); _ids[_n] := _last;
       END LOOP;
-      INSERT INTO archive (id, owner, peer, resource, sender, xml, former_id, accepted)
-      SELECT id, owner, peer, value->>2, value->>3, xml, value->>5,
+      INSERT INTO archive (id, owner, peer, resource, sender, xml, former_id, position, accepted)
+      SELECT id, owner, peer, value->>2, value->>3, xml, value->>5, (value->>8)::bigint,
         CASE WHEN ${timeOfSql('id')} - (value->6)::bigint > ${toleranceMs} THEN (value->6)::bigint END
       FROM ROWS FROM (jsonb_array_elements(_rows), unnest(_ids), unnest(_owners), unnest(_peers), unnest(_texts))
         AS entry (value, id, owner, peer, xml)
@@ -156,9 +157,9 @@ export const appendFunction = (use: Use): string =>
       IF _rooms IS NOT NULL THEN PERFORM mark_stale(room) FROM unnest(_rooms) AS room GROUP BY room; END IF;
       IF _has_events THEN
         INSERT INTO event (at, lines)
-        SELECT min((value->6)::bigint), string_agg(${eventLineSql('value->>0', 'id', 'value->>8')}, '')
+        SELECT min((value->6)::bigint), string_agg(${eventLineSql('value->>0', 'id', 'value->>9')}, '')
         FROM ROWS FROM (jsonb_array_elements(_rows), unnest(_ids)) AS entry (value, id)
-        WHERE id IS NOT NULL AND jsonb_array_length(value) > 8 HAVING count(*) > 0;
+        WHERE id IS NOT NULL AND jsonb_array_length(value) > 9 HAVING count(*) > 0;
       END IF;
       RETURN to_jsonb(_ids);
     END`,

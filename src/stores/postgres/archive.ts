@@ -78,6 +78,7 @@ export const archiveFunctions = (use: Use): readonly string[] => [
       IF cardinality(_ids) = 0 THEN RETURN 0; END IF;
       UPDATE retired SET archive_id = ${lastNumber};
       ${ifShared(use, 'PERFORM FROM archive WHERE id = ANY (_ids) FOR UPDATE;')}
+      PERFORM keep_open(_ids);
       UPDATE offline SET xml = (SELECT archive.xml FROM archive WHERE id = archived), archived = NULL WHERE archived = ANY (_ids) AND archived IS NOT NULL;
       WITH gone AS (DELETE FROM archive WHERE id = ANY (_ids) RETURNING peer) SELECT array_agg(DISTINCT peer) INTO _peers FROM gone;
       -- A peer that another transaction holds is getting a message. One that has just got it is seen by the next statement.
@@ -128,9 +129,15 @@ export const archiveFunctions = (use: Use): readonly string[] => [
       IF _queued = 'guarded' THEN RETURN '"guarded"'; END IF;
       IF _queued = 'full' AND (r->'offline'->'required')::boolean THEN RETURN '{"id": 0, "waits": false}'; END IF;
       IF _peer IS NULL THEN INSERT INTO peer (jid) VALUES (r->'peer'->>0) ON CONFLICT (jid) DO UPDATE SET jid = excluded.jid RETURNING id INTO _peer; END IF;
-      INSERT INTO archive (id, owner, peer, resource, sender, xml, former_id, accepted)
+      INSERT INTO archive (id, owner, peer, resource, sender, xml, former_id, position, accepted)
       VALUES (_id, _owner, _peer, r->'peer'->>1, r->>'sender', r->>'xml', r->>'formerId',
+        (r->'log'->'position')::bigint,
         CASE WHEN ${timeOfSql('_id')} - (r->'at')::bigint > ${toleranceMs} THEN (r->'at')::bigint END);
+      -- An invitation has a row too, by which its room finds it.
+      IF r->'log' ? 'room' THEN
+        PERFORM write_row(id, (r->'log') || jsonb_build_object('at', r->'at', 'isExempt', true), _id)
+        FROM account WHERE jid = _jid;
+      END IF;
       IF r->'peer'->>0 = _jid THEN PERFORM mark_stale(_jid); END IF;
       IF r ? 'eventJson' THEN
         INSERT INTO event (at, lines) VALUES ((r->'at')::bigint, ${eventLineSql('_jid', '_id', "r->>'eventJson'")});

@@ -2,7 +2,9 @@
  *  (procedure.ts), setting them aside (aside.ts). @module */
 import { exemptSql } from '../conversations.ts';
 import type { OfflinePage, StoreReply } from '../../core/store/store.ts';
+import { ledgerIn, offlinePage, type LedgerRow } from '../ledger.ts';
 import { notArchived, pageOf } from '../operations.ts';
+import { lastUncounted, openRanges, ownerId } from './logs.ts';
 import { accountId, define, found, paging, planning, refuse } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
 
@@ -53,8 +55,10 @@ export const offlineFunctions = [
         offline_shared = offline_shared + (r ? 'shared' AND NOT _aside)::integer
       WHERE jid = _jid AND guarded <= _screened AND (_aside OR offline_waiting < (r->'limit')::bigint
         OR NOT r ? 'countsExempt' AND offline_waiting - offline_shared - exempt_of(id) < (r->'limit')::bigint)
+        AND ${lastUncounted} IS NULL
       RETURNING id, offline_sequence INTO _account, _sequence;
       IF NOT FOUND THEN
+        IF catch_up(_jid) THEN RETURN enqueue(_jid, _at, _xml, _archived, r); END IF;
         RETURN coalesce((SELECT CASE WHEN guarded > _screened THEN 'guarded' ELSE 'full' END FROM account WHERE jid = _jid), 'no-account');
       END IF;
       INSERT INTO offline (account, sequence, at, xml, archived, room, shared)
@@ -113,7 +117,15 @@ export const offlineProcedures: ProceduresOf<'offline'> = {
     sql: `
       DECLARE _page jsonb[] := '{}'; _account bigint := ${accountId};
         _after bigint := coalesce((r->'after')::bigint, 0); _had bigint; _waiting bigint; _start bigint;
+        _ledger ledger;
       BEGIN
+        PERFORM FROM account WHERE id = _account
+          AND coalesce((SELECT head FROM ledger WHERE account = _account), ${lastUncounted}) IS NOT NULL;
+        IF FOUND THEN
+          _ledger := ledger_of(_account);
+          RETURN jsonb_build_object('ledger', _ledger, 'messages', messages_in(r, _account, ${ownerId},
+            ${openRanges} || CASE WHEN r ? 'after' THEN _ledger.aside::jsonb ELSE '[]' END));
+        END IF;
         IF r ? 'resource' AND r ? 'after' THEN
           -- The search in the text is the quick one, and may also match across two names.
           SELECT sequence INTO _had FROM aside WHERE account = _account AND sequence > _after
@@ -134,14 +146,18 @@ export const offlineProcedures: ProceduresOf<'offline'> = {
         RETURN jsonb_build_object('messages', to_jsonb(_page))
           || jsonb_strip_nulls(jsonb_build_object('start', _start, 'lastHad', _had));
       END`,
-    reply: (page: Omit<OfflinePage, 'more'>, { maxBytes }) => ({ ...page, ...pageOf(page.messages, maxBytes) }),
+    reply: ({ ledger, ...page }: Omit<OfflinePage, 'more'> & { ledger?: LedgerRow }, { maxBytes }) =>
+      ledger ? offlinePage(page.messages, ledgerIn(ledger), maxBytes) : { ...page, ...pageOf(page.messages, maxBytes) },
   },
   'offline.remove': {
     sql: `
       DECLARE _account bigint; _from bigint; _to bigint; _waited bigint := 0; _shared bigint; _released bigint := 0;
         _texts bigint[];
       BEGIN
+        PERFORM catch_up(r->>'account');
         SELECT id, offline_shared INTO _account, _shared FROM account WHERE jid = r->>'account';
+        PERFORM remove_positions(r, _account) FROM ledger WHERE account = _account AND NOT r ? 'aside';
+        IF FOUND THEN RETURN NULL; END IF;
         FOR _from, _to IN
           SELECT (value->'after')::bigint + 1, (value->'upTo')::bigint FROM jsonb_array_elements(r->'ranges')
         LOOP

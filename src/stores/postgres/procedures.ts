@@ -10,11 +10,13 @@ import { asideFunctions } from './aside.ts';
 import { backendFunctions, idempotencyProcedures } from './backend.ts';
 import { conversationFunctions, conversationProcedures } from './conversations.ts';
 import { eventFunctions, eventProcedures } from './events.ts';
+import { inboxFunctions, inboxProcedures } from './inbox.ts';
+import { logFunctions } from './logs.ts';
 import { nodeFunctions, nodeProcedures } from './nodes.ts';
 import { noteProcedures } from './notes.ts';
 import { offlineFunctions, offlineProcedures } from './offline.ts';
 import { all, define, one, representable } from './procedure.ts';
-import type { Procedure, ProceduresOf, Use } from './procedure.ts';
+import type { Procedure, Use } from './procedure.ts';
 import { roomFunctions, roomProcedures } from './rooms.ts';
 import { staleFunctions } from './stale.ts';
 import { textFunctions, textProcedures } from './texts.ts';
@@ -23,7 +25,7 @@ import { textFunctions, textProcedures } from './texts.ts';
 const procedures: { readonly [O in StoreOperation]: Procedure<O> } = {
   ...archiveProcedures,
   ...noteProcedures,
-  ...({} as ProceduresOf<'inbox'>),
+  ...inboxProcedures,
   ...offlineProcedures,
   ...accountProcedures,
   ...nodeProcedures,
@@ -67,6 +69,8 @@ export function functionsOf(use: Use, more: Readonly<Record<string, { readonly s
     ...offlineFunctions,
     ...asideFunctions(use),
     ...textFunctions,
+    ...logFunctions,
+    ...inboxFunctions(use),
     ...archiveFunctions(use),
     appendFunction(use),
     ...nodeFunctions,
@@ -93,7 +97,8 @@ export function sendableOf<O extends StoreOperation>(request: Request<O>): Senda
   if (mayLag(request)) return asideRowOf(request);
   const { send }: Procedure<O> = procedures[request.op];
   const text = JSON.stringify({ ...request, ...send?.(request) }, representable);
-  return { text, isApart: request.op.startsWith('note.') };
+  // A save counts the entries that have passed it as lying beyond its head, which they do.
+  return { text, isApart: request.op.startsWith('note.') || request.op === 'inbox.save' };
 }
 
 /** The reply to a request, of what the database has answered.

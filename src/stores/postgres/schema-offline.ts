@@ -33,3 +33,20 @@ export const offlineTexts = `
   ALTER TABLE offline ADD COLUMN shared bigint;
   CREATE INDEX offline_shared ON offline (shared, room) WHERE shared IS NOT NULL;
   `;
+
+/** @internal */
+export const ledgers = `
+  CREATE TABLE ledger (
+    account bigint PRIMARY KEY,
+    head bigint NOT NULL,
+    open text NOT NULL,
+    aside text NOT NULL,
+    had text NOT NULL
+  ) WITH (fillfactor = 70);
+
+  LOCK account, archive, offline IN SHARE UPDATE EXCLUSIVE MODE;
+  ALTER TABLE archive ADD COLUMN position bigint;
+  CREATE INDEX archive_position ON archive (owner, position) WHERE position IS NOT NULL;
+  ALTER TABLE offline ADD COLUMN aside_at bigint;
+  ALTER TABLE ledger ADD FOREIGN KEY (account) REFERENCES account ON DELETE CASCADE;
+  `;

@@ -38,3 +38,24 @@ export const offlineTexts = `
     DELETE FROM offline_text WHERE id = old.shared AND NOT EXISTS (SELECT 1 FROM offline WHERE shared = old.shared);
   END;
   `;
+
+/** @internal */
+export const ledgers = `
+  -- The last saved LedgerRecord of an account (machines/inbox/needs.ts); open, aside and had are its JSON. An account
+  -- with a ledger has no row in the table aside, and its exempt messages stay in offline_exempt while they are set
+  -- aside. total still counts only those that wait.
+  CREATE TABLE ledger (
+    account INTEGER PRIMARY KEY REFERENCES account ON DELETE CASCADE,
+    head INTEGER NOT NULL,
+    open TEXT NOT NULL,
+    aside TEXT NOT NULL,
+    had TEXT NOT NULL
+  ) STRICT;
+
+  -- The time from which a message ages while it is set aside; NULL if that is at.
+  ALTER TABLE offline ADD COLUMN aside_at INTEGER;
+
+  -- The position in the owner's log, which is offline.sequence for a message that has a row there too.
+  ALTER TABLE archive ADD COLUMN position INTEGER;
+  CREATE INDEX archive_position ON archive (owner, position) WHERE position IS NOT NULL;
+  `;

@@ -5,7 +5,7 @@ import type { DatabaseSync } from 'node:sqlite';
 import { conversationRows } from './schema-conversations.ts';
 import { accountCounts } from './schema-accounts.ts';
 import { nodePeople } from './schema-nodes.ts';
-import { offlineRooms, offlineTexts } from './schema-offline.ts';
+import { ledgers, offlineRooms, offlineTexts } from './schema-offline.ts';
 import { roomIndexes } from './schema-rooms.ts';
 import { undo } from './transaction.ts';
 
@@ -239,6 +239,7 @@ export const migrations: readonly string[] = [
   offlineTexts,
   // Most privacy lists only block, and a registration reads only those that allow something.
   `CREATE INDEX privacy_allowing ON privacy (sign(instr(lists, 'action="allow"')));`,
+  ledgers,
 ];
 
 /** Brings a file to the present schema in one transaction, so that a process that dies half-way

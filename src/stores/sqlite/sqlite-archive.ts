@@ -8,8 +8,10 @@ import { firstAt, messageTimeSql, numberAt, numbersIn, ownTime, partsOf, periodO
 import type { EventOutbox } from '../events.ts';
 import { fitting } from '../operations.ts';
 import type { OperationsOf } from '../operations.ts';
+import { rowWriter } from './sqlite-inbox.ts';
 import { lastNumber } from './sqlite-known.ts';
 import type { IdCache } from './sqlite-known.ts';
+import type { Logs } from './sqlite-logs.ts';
 import { nodeClearing } from './sqlite-nodes.ts';
 import type { OfflineQueue } from './sqlite-offline.ts';
 import { textExpiry } from './sqlite-texts.ts';
@@ -30,7 +32,7 @@ export function archiveOperations(
     'archive.append': appending(database, queue, known, outbox, stale),
     'archive.read': reading(database, known),
     'archive.replace': ({ owner, id, xml }) => replace.run(xml, id, owner).changes === 1,
-    'archive.expire': expiring(database, known, outbox),
+    'archive.expire': expiring(database, known, outbox, queue.logs),
   };
 }
 
@@ -41,11 +43,12 @@ function appending(
   outbox: EventOutbox,
   stale: StaleRows,
 ): OperationsOf<'archive'>['archive.append'] {
-  const insert = database.prepare(
-    'INSERT INTO archive (id, owner, peer, resource, sender, xml, accepted, former_id) VALUES (?, ?, ?, ?, ?, ?, ?, ?)',
-  );
+  const insert = database.prepare(`
+    INSERT INTO archive (id, owner, peer, resource, sender, xml, accepted, former_id, position)
+    VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)`);
+  const writeRow = rowWriter(database);
   const append = (entry: ArchiveEntry): ArchiveOutcome => {
-    const { owner: jid, peer, at, xml, sender, formerId, offline, eventJson } = entry;
+    const { owner: jid, peer, at, xml, sender, formerId, offline, eventJson, log } = entry;
     const owner = known.ensureOwner(jid);
     if (owner === undefined) return 'no-owner';
     const place = offline && queue.reserve({ account: jid, ...offline });
@@ -53,7 +56,11 @@ function appending(
     if (place === 'full' && offline?.required === true) return { id: 0, waits: false };
     const [bare, resource] = partsOf(peer);
     const id = (known.last = numberAt(at, known.last));
-    insert.run(id, owner, known.ensurePeer(bare), resource, sender ?? null, xml, ownTime(id, at), formerId ?? null);
+    const [number, position] = [known.ensurePeer(bare), log?.position ?? null];
+    insert.run(id, owner, number, resource, sender ?? null, xml, ownTime(id, at), formerId ?? null, position);
+    // An invitation has a row too, by which its room finds it.
+    const invited = log?.room && queue.logs.find(jid);
+    if (invited) writeRow(invited.id, { ...log, at, xml: '', isExempt: true }, id);
     if (eventJson !== undefined) outbox.append(jid, at, eventJson, id);
     // The peer of a room's message is an occupant of that room.
     if (bare === jid) stale.messageArchived(jid);
@@ -219,16 +226,18 @@ function expiring(
   database: DatabaseSync,
   known: IdCache,
   outbox: EventOutbox,
+  logs: Logs,
 ): OperationsOf<'archive'>['archive.expire'] {
   const clear = clearing(database, known);
   // The items of deleted accounts are cleared in the same batches.
   const clearNodes = nodeClearing(database);
   const expireTexts = textExpiry(database);
-  const remove = removing(database, known, 'SELECT id FROM archive WHERE id < ? ORDER BY id LIMIT ? + 0');
+  const remove = removing(database, known, 'SELECT id FROM archive WHERE id < ? ORDER BY id LIMIT ? + 0', logs);
   const removeByTime = removing(
     database,
     known,
     'SELECT id FROM archive WHERE accepted < ? ORDER BY accepted LIMIT ? + 0',
+    logs,
   );
   return ({ before, limit }) => {
     const messages = clear(limit);
@@ -242,8 +251,14 @@ function expiring(
 
 /** Removes the messages that a query finds, and the peers of whom nothing is left; what waits for an account gets its
  *  text.
- *  @param which its parameters are one that is its own, and the highest number of messages */
-function removing(database: DatabaseSync, known: IdCache, which: string): (value: number, limit: number) => number {
+ *  @param which its parameters are one that is its own, and the highest number of messages
+ *  @param logs left out where the owner has gone */
+function removing(
+  database: DatabaseSync,
+  known: IdCache,
+  which: string,
+  logs?: Logs,
+): (value: number, limit: number) => number {
   const remember = database.prepare(`UPDATE retired SET archive_id = last FROM (${lastNumber})`);
   const find = database.prepare(
     'SELECT id, peer, EXISTS (SELECT 1 FROM offline WHERE archived '
@@ -265,6 +280,7 @@ function removing(database: DatabaseSync, known: IdCache, which: string): (value
     if (found.length === 0) return 0;
     remember.run();
     known.forget();
+    logs?.keepOpen(found.map(({ id }) => id));
     for (const { id, waits } of found) {
       if (waits === 1) move.run(id);
       remove.run(id);

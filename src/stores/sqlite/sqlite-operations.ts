@@ -9,13 +9,17 @@ import { staleRows } from './sqlite-stale.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { KeyGroup } from '../../core/store/keys.ts';
 import type { Credentials, RosterRecord } from '../../core/store/store.ts';
+import { uncountedSql } from '../ledger-sql.ts';
+import { mostCounted } from '../ledger.ts';
 import { noAccount } from '../operations.ts';
 import type { Operations, OperationsOf as Of } from '../operations.ts';
 import { archiveOperations, archiveRemoval, removalBatchSize } from './sqlite-archive.ts';
 import { idempotencyOperations } from './sqlite-backend.ts';
 import { conversationOperations, missedOperations } from './sqlite-conversations.ts';
 import { sqliteOutbox } from './sqlite-events.ts';
+import { inboxOperations } from './sqlite-inbox.ts';
 import { IdCache } from './sqlite-known.ts';
+import type { Logs } from './sqlite-logs.ts';
 import { nodeOperations, nodeRemoval, personRemoval } from './sqlite-nodes.ts';
 import { noteOperations } from './sqlite-notes.ts';
 import { offlineOperations, offlineQueue, type OfflineQueue } from './sqlite-offline.ts';
@@ -39,11 +43,11 @@ export function sqliteOperations(database: DatabaseSync): SqliteOperations {
   const stale = staleRows(database);
   const removeArchive = archiveRemoval(database, known);
   return {
-    ...accountOperations(database, removeArchive),
+    ...accountOperations(database, removeArchive, queue.logs),
     ...credentialsOperations(database),
     ...rosterOperations(database),
     ...offlineOperations(database, queue),
-    ...({} as Of<'inbox'>),
+    ...inboxOperations(database, queue.logs),
     ...textOperations(database),
     ...documentOperations(database),
     ...privacyOperations(database),
@@ -67,7 +71,7 @@ export function sqliteOperations(database: DatabaseSync): SqliteOperations {
 
 type Removal = ReturnType<typeof archiveRemoval>;
 
-function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'account'> {
+function accountOperations(database: DatabaseSync, removeArchive: Removal, logs: Logs): Of<'account'> {
   // The first @ is the separator: a localpart can't contain one (RFC 7622 §3.3).
   const list = database.prepare("SELECT jid FROM account WHERE substr(jid, instr(jid, '@') + 1) = ? ORDER BY jid");
   const listBeyondAscii = database.prepare(`SELECT jid ${beyondAsciiIn('account')}`);
@@ -83,8 +87,9 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
       UNION SELECT account.id FROM node_person CROSS JOIN node ON node.id = node
       CROSS JOIN account ON account.jid = owner WHERE node_person.jid = :naming)
     ORDER BY jid`);
-  const matching = `FROM account WHERE substr(jid, -length(:suffix)) = :suffix AND offline_waiting >= :waiting
-    AND instr(jid, :search) BETWEEN 1 AND length(jid) - length(:suffix) - length(:search) + 1`;
+  const matching = `FROM account WHERE substr(jid, -length(:suffix)) = :suffix
+    AND instr(jid, :search) BETWEEN 1 AND length(jid) - length(:suffix) - length(:search) + 1
+    AND (offline_waiting >= :waiting OR EXISTS (SELECT 1 ${uncountedSql}))`;
   const page = database.prepare(`SELECT jid ${matching} AND jid > :after ORDER BY jid LIMIT :limit + 0`);
   const count = database.prepare(`SELECT count(*) AS total ${matching}`);
   const countAll = database.prepare('SELECT ifnull(sum(count), 0) AS total FROM account_count WHERE domain = ?');
@@ -103,8 +108,10 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
   const removeNodes = nodeRemoval(database, removalBatchSize);
   const removePerson = personRemoval(database);
   const read = database.prepare(`
-    SELECT offline_waiting AS waiting, (SELECT count(*) FROM aside WHERE account = account.id) AS aside, guarded,
-      offline_shared + ${exemptSql('account.id')} AS exempt
+    SELECT offline_waiting + (SELECT count(*) ${uncountedSql}) AS waiting,
+      (SELECT count(*) FROM aside WHERE account = account.id) AS aside, guarded,
+      offline_shared + ${exemptSql('account.id')} AS exempt,
+      (SELECT aside <> '[]' FROM ledger WHERE account = account.id) AS isInLedger
     FROM account WHERE jid = ?`);
   return {
     'account.list': ({ domain, contact, naming, beyondAscii, among }) => {
@@ -132,6 +139,7 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
         removePerson(account);
         return false;
       }
+      logs.catchUp(account);
       retire.run(account);
       const isRemoved = remove.run(account).changes === 1;
       if (isRemoved) removeArchive(account);
@@ -139,8 +147,10 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal): Of<'
       return isRemoved;
     },
     'account.read': ({ account }) => {
-      const row = read.get(account) as Record<'waiting' | 'aside' | 'guarded' | 'exempt', number> | undefined;
-      const { waiting: offline = 0, aside = 0, guarded, exempt = 0 } = row ?? {};
+      const row = read.get(account) as Record<string, number> | undefined;
+      const { waiting: offline = 0, aside: rows = 0, guarded, exempt = 0, isInLedger } = row ?? {};
+      const log = isInLedger ? logs.find(account) : undefined;
+      const aside = log ? logs.positions(log, logs.ledgerOf(log).aside, mostCounted).length : rows;
       const rare = { ...(guarded === 1 && { guarded: true as const }), ...(exempt > 0 && { exempt }) };
       return { exists: row !== undefined, offline, aside, ...rare };
     },

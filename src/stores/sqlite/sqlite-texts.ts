@@ -2,7 +2,7 @@
  *  table (schema-offline.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { SharedOperations, SharedText } from '../../core/store/shared-operations.ts';
+import type { SharedText } from '../../core/store/shared-operations.ts';
 import type { OperationsOf } from '../operations.ts';
 import type { StoreReply } from '../../core/store/store.ts';
 
@@ -19,7 +19,9 @@ export function textOperations(database: DatabaseSync): OperationsOf<'text'> {
 
 /** Finds the number of a text, and writes the text if the store lacks it. The caller must give it a message.
  *  @internal */
-export function textWriter(database: DatabaseSync): (text: SharedOperations['offline.share']['request']) => number {
+export function textWriter(
+  database: DatabaseSync,
+): (text: SharedText & { readonly at: number; readonly hasEnded?: true }) => number {
   const find = database.prepare('SELECT id FROM offline_text WHERE room = ? AND name = ?');
   const insert = database.prepare(`
     INSERT INTO offline_text (room, name, at, expiry_at, xml)

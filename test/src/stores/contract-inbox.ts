@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import type { Ranges } from '../../../machines/messages/ranges.ts';
 import type { Store, StoreRequest } from '../../../src/core/store/store.ts';
 import { mostCounted, rangesOf, type Save } from '../../../src/stores/ledger.ts';
+import { isWhole } from '../../support/effort.ts';
 import { sharingOn } from './contract-shared.ts';
 import { create, juliet as account, romeo, verona as room } from './fixtures.ts';
 
@@ -101,7 +102,7 @@ export function inboxContract(perform: Store['perform']): void {
     ] as const;
     const ledger = { ...empty, head: 5, open: at(3, 5), aside: at(1, 2, 4), had };
     const times = async () => (await read()).messages.map(({ asideAt }) => asideAt);
-    for (const _ of ['before', 'after']) {
+    for (let saves = 0; saves < 2; saves += 1) {
       expect([await load(), await times()]).toEqual([ledger, [11, 12, undefined, 14, undefined]]);
       expect(await count()).toEqual({ exists: true, offline: 2, aside: 3 });
       await save(ledger);
@@ -127,7 +128,7 @@ export function inboxContract(perform: Store['perform']): void {
     await save(ledger, { texts: [event(4)] });
     await log(5);
     await perform({ op: 'offline.remove', account, ranges: at(1, 2, 4, 5) });
-    for (const _ of ['before', 'after']) {
+    for (let saves = 0; saves < 2; saves += 1) {
       expect([await load(), await texts()]).toEqual([{ ...empty, head: 5, open: at(3) }, []]);
       expect(await count()).toEqual({ exists: true, offline: 1, aside: 0 });
       await save(ledger);
@@ -165,7 +166,7 @@ export function inboxContract(perform: Store['perform']): void {
     expect([await save(ledger, { aside: { since: 8, limit: 2 } }), await positions()]).toEqual([0, [4]]);
   });
 
-  test('inbox: archived messages are set aside without a limit', async () => {
+  test.runIf(isWhole)('inbox: archived messages are set aside without a limit', async () => {
     await open();
     const head = mostCounted + 5;
     await log(...Array.from({ length: head - 1 }, (_, index) => index + 2));

@@ -53,7 +53,7 @@ export function storeContract(name: string, open: () => Promise<OpenStore>): voi
     backendContract(perform as never);
     conversationContract(perform as never);
     sharedContract(perform as never);
-    if (name === 'memory') inboxContract(perform);
+    inboxContract(perform);
     asideRunsContract(perform as never);
     clockContract(perform);
     formerIdContract(perform);

@@ -4,7 +4,8 @@ import { rmSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { checkStore } from '../../../properties/conformance/store/check.ts';
+import { checkHistories, checkStore } from '../../../properties/conformance/store/check.ts';
+import { logHistories } from '../../../properties/conformance/store/histories.ts';
 import type { ArchivedMessage } from '../../../src/core/store/archive-operations.ts';
 import { requireContract } from '../../../src/core/store/contract.ts';
 import type { ItemPage } from '../../../src/core/store/node-operations.ts';
@@ -16,6 +17,7 @@ import { migrate } from '../../../src/stores/sqlite/schema.ts';
 import { batchRunner } from '../../../src/stores/sqlite/sqlite-batch.ts';
 import { sqliteOperations } from '../../../src/stores/sqlite/sqlite-operations.ts';
 import { sqliteStore } from '../../../src/stores/sqlite/sqlite.ts';
+import { isWhole } from '../../support/effort.ts';
 import { temporaryDirectory } from './fixtures.ts';
 
 const operations = Object.keys(isWrite).filter(isRequired) as StoreOperation[];
@@ -62,6 +64,11 @@ test.each(stores)('model: %s replies as the store in memory does', async (_, run
   expect(failure).toBeUndefined();
   const refusals = ['document.write', 'offline.append', 'node.write', 'item.write'].map((op) => `${op} refused`);
   expect([...operations, ...refusals].filter((each) => !seen.has(each))).toEqual([]);
+});
+
+test('model: sqlite keeps a log as the store in memory does', async () => {
+  const { failure } = await checkHistories(logHistories, inThisThread, { runs: isWhole ? 500 : 30, seed: 5222 });
+  expect(failure).toBeUndefined();
 });
 
 /** A store in memory with a fault: what it does with a request in place of the right thing. */

@@ -19,6 +19,10 @@ const share = (...accounts: string[]) =>
 test.each<[string, StoreRequest, boolean]>([
   ['a message for both sides', append({}), true],
   ['a message with its event', append({ eventJson: '{}' }), true],
+  ['a message with its position', append({ log: { position: 3 } }), true],
+  ['the same with its event', append({ log: { position: 3 }, eventJson: '{}' }), true],
+  ['a position on the first entry', { op: 'archive.append', entries: [{ ...hers, log: { position: 3 } }, hers] }, true],
+  ['an invitation', append({ log: { position: 3, room: verona } }), false],
   ['an event on the first entry', { op: 'archive.append', entries: [{ ...hers, eventJson: '{}' }, hers] }, false],
   ['entries with different texts', append({ xml: '<other/>' }), false],
   ['entries with different times', append({ at: 2 }), false],

@@ -9,6 +9,7 @@ import { Connection } from '../../../../src/stores/postgres/connection.ts';
 import { sendableOf } from '../../../../src/stores/postgres/procedures.ts';
 import { migrations } from '../../../../src/stores/postgres/schema.ts';
 import { archiveContract, retentionContract, waitingContract } from '../../stores/contract-archive.ts';
+import { inboxContract } from '../../stores/contract-inbox.ts';
 import { create, jid, juliet, record, romeo } from '../../stores/fixtures.ts';
 import { Line } from '../../stores/postgres/line.ts';
 import { runsPgBouncer, transactionPooler } from '../../stores/postgres/pgbouncer.ts';
@@ -31,7 +32,7 @@ withNodes('store', (nodes) => {
   describe('contract', () => {
     let member: FakeMember;
     beforeEach(async () => void (member = await nodes.open('a')));
-    for (const contract of [archiveContract, waitingContract, retentionContract])
+    for (const contract of [archiveContract, waitingContract, retentionContract, inboxContract])
       contract((request) => member.store.perform(request));
   });
 

@@ -164,6 +164,12 @@ withPostgres('a server with PostgreSQL', (cluster, open) => {
       { op: 'missed.write', account: juliet, rows: [['k', '{}']] },
       { op: 'offline.append', account: juliet, xml: '<message/>', at: 1, limit: 9, isExempt: true },
       { op: 'offline.share', room: room.room, name: 'n', xml: '<message/>', accounts: [juliet], at: 1, limit: 9 },
+      {
+        op: 'inbox.save',
+        account: juliet,
+        ledger: { head: 0, open: [], aside: [], had: [] },
+        ...{ texts: [], lasting: [], lastingAt: 0, aside: { since: 0, limit: 9 } },
+      },
       { op: 'event.append', owner: juliet, at: 1, json: '{}' },
       { op: 'batch.replace', events: [], batches: [], by: [batch] },
       { op: 'idempotency.claim', account: juliet, key: 'k', digest: 'd', id: 'm', at: 1, since: 0 },

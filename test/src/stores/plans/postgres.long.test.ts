@@ -16,6 +16,7 @@ interface PlanNode {
   readonly 'Relation Name'?: string;
   readonly 'Index Name'?: string;
   readonly 'Index Cond'?: string;
+  readonly Filter?: string;
   readonly Plans?: readonly PlanNode[];
 }
 
@@ -117,6 +118,16 @@ withPostgres('plans', (cluster, open) => {
     // The primary key would pass as no scan, and read all conversations of an account.
     const indexes = new Set(plans.flatMap(({ Plan }) => nodesOf(Plan)).map((node) => node['Index Name']));
     expect(['rank', 'since', 'stale', 'address'].filter((name) => !indexes.has(`conversation_${name}`))).toEqual([]);
+    // So would archive_owner, and read a whole archive for a position.
+    const passing = plans.filter(({ Plan }) =>
+      nodesOf(Plan).some(
+        (node) =>
+          node.Filter?.includes('position')
+          && node['Index Name'] !== 'archive_pkey'
+          && node['Relation Name'] === 'archive',
+      ),
+    );
+    expect(passing.map((plan) => plan['Query Text'])).toEqual([]);
   });
 
   test('an item is found by its id in a large node, also where the statistics expect one item in each', async () => {

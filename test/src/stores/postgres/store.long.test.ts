@@ -3,10 +3,12 @@
 import { randomBytes } from 'node:crypto';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
-import { checkStore } from '../../../../properties/conformance/store/check.ts';
+import { checkHistories, checkStore } from '../../../../properties/conformance/store/check.ts';
+import { logHistories } from '../../../../properties/conformance/store/histories.ts';
 import { requireContract } from '../../../../src/core/store/contract.ts';
 import { anyRow } from '../../../../src/stores/tables.ts';
 import { migrate } from '../../../../src/stores/sqlite/schema.ts';
+import { isWhole } from '../../../support/effort.ts';
 import { durableContract } from '../contract.ts';
 import { create, credentials, jid, juliet, romeo } from '../fixtures.ts';
 import { assertKillsLoseNothing } from '../sqlite/kill.ts';
@@ -28,6 +30,13 @@ withPostgres('postgres', (cluster, open) => {
   test('it replies as the store in memory does', { timeout: 180_000 }, async () => {
     expect(
       (await checkStore(() => cluster.empty().then(() => open()), { runs: 80, seed: 5222 })).failure,
+    ).toBeUndefined();
+  });
+
+  test('it keeps a log as the store in memory does', { timeout: 180_000 }, async () => {
+    const emptied = () => cluster.empty().then(() => open());
+    expect(
+      (await checkHistories(logHistories, emptied, { runs: isWhole ? 80 : 6, seed: 5222 })).failure,
     ).toBeUndefined();
   });
 
