@@ -5,7 +5,7 @@ import { acceptAgain, acceptMessage, acceptStanza, takeArchived } from '../inbox
 import type { RangeSet } from '../inbox/range-set.ts';
 import { acknowledgeCopy, confirmCopy, endLogin, noteSignOfLife, removeFetched, trust } from '../inbox/receipts.ts';
 import { bindReader, closeReader, expireReader, loseCopy, noteFilterChanged } from '../inbox/sessions.ts';
-import { beginFetching, noteSessionChanged, repeatLogin } from '../inbox/sessions.ts';
+import { beginFetching, noteSessionChanged, repeatLogin, returnCopy } from '../inbox/sessions.ts';
 import { settle } from '../inbox/settle.ts';
 import type { Copy, Entry, Inbox, InboxTimer, Reader, ReaderTimer, Save, Session } from '../inbox/state.ts';
 import { advanceReader } from '../inbox/steps.ts';
@@ -29,7 +29,7 @@ export type LogEvent =
   | { readonly type: 'stanza.accepted'; readonly entry: Entry; readonly reader: Reader }
   | { readonly type: 'archive.answered'; readonly entry: Entry; readonly isArchived: boolean }
   /** The receipt of a written copy. `copy.confirmed` is only the kernel's. */
-  | { readonly type: 'copy.acknowledged' | 'copy.confirmed' | 'copy.lost'; readonly copy: Copy }
+  | { readonly type: 'copy.acknowledged' | 'copy.confirmed' | 'copy.lost' | 'copy.returned'; readonly copy: Copy }
   | { readonly type: 'read.answered'; readonly positions: RangeSet; readonly found: readonly Entry[] | undefined }
   | { readonly type: 'save.answered'; readonly save: Save; readonly isDone: boolean }
   | { readonly type: 'save.wanted' | 'sender.waiting' }
@@ -60,6 +60,8 @@ export function takeLogEvent(log: Inbox, event: LogEvent): boolean | RangeSet | 
       return confirmCopy(event.copy);
     case 'copy.lost':
       return loseCopy(event.copy);
+    case 'copy.returned':
+      return returnCopy(event.copy);
     case 'read.answered':
       return takeTexts(log, event.positions, event.found);
     case 'save.answered':

@@ -2,7 +2,7 @@
  *  XEP-0013 §2.2, DESIGN D3, D17, D19, D33. Not here: who is chosen for a new message (../which.ts). @module */
 import { isStorable } from './needs.ts';
 import type { RangeSet } from './range-set.ts';
-import type { Entry, Inbox, Reader, Session } from './state.ts';
+import type { Copy, Entry, Inbox, Reader, Session } from './state.ts';
 
 /** A negative priority doesn't count, so that the messages stay for a client that wants them (decision 0022). */
 export const isAvailable = (session: Session): boolean => session.isAvailable && !session.hasOptedOut;
@@ -33,7 +33,7 @@ export const isPassedOver = ({ inbox, session, place }: Reader, position: number
 
 /** Whether the session gets a message whatever its rank: as a carbon, or as a room's event that nobody has received. */
 const ignoresRank = ({ inbox: { needs }, session }: Reader, position: number, entry: Entry | undefined): boolean =>
-  (session.hasCarbons && entry?.traits.hasCarbons !== false)
+  (session.hasCarbons && entry?.traits.hasCarbons !== false && (entry?.senders[0] ?? '') !== session.jid)
   || (isStorable(position) && needs.ofRooms.event.has(position) && needs.open.has(position));
 
 /** @param entry undefined for an unread text, which may be from any sender */
@@ -62,6 +62,15 @@ export function mayTake(reader: Reader, position: number, entry: Entry | undefin
   if (entry?.address === session.resourcepart) return true;
   if (session.hasOptedOut || !isChosenFor(reader, position, entry) || isPassedOver(reader, position)) return false;
   return entry === undefined || !isReservedFrom(reader, entry) || ignoresRank(reader, position, entry);
+}
+
+/** Whether a session that is written a message gets that itself, and not as a carbon. */
+export function isRecipient({ reader, entry, position, reason }: Copy): boolean {
+  const { inbox, session, horizon, horizons } = reader;
+  if (reason === 'named' || reason === 'chosen' || entry.address === session.resourcepart) return true;
+  if (!session.hasCarbons || !entry.traits.hasCarbons || entry.senders[0] === session.jid) return true;
+  const upTo = Math.max(horizon, horizons?.get(entry.senders[0] ?? '') ?? 0, inbox.storedUpTo);
+  return !session.hasOptedOut && position <= upTo && inbox.needs.isNeeded(position) && !isReservedFrom(reader, entry);
 }
 
 export const holds = (reader: Reader, entry: Entry | undefined): boolean =>

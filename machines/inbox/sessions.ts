@@ -100,6 +100,13 @@ export function loseCopy(copy: Copy): void {
   else if (entry.copies.length === 0) inbox.needs.advance(position, { type: 'sessions.gone' });
 }
 
+/** A dead socket has given a copy back. Its session keeps that until it ends, since it may be resumed. */
+export function returnCopy(copy: Copy): void {
+  if (copy.reader.session.isDraining) return loseCopy(copy);
+  setStage(copy, 'held');
+  enqueue(copy);
+}
+
 /** The session's socket is gone. After an orderly end, call `trust` first.
  *  @param isSilent no closing tag, FIN or reset was heard */
 export function closeReader(reader: Reader, isSilent: boolean): void {

@@ -17,6 +17,8 @@ import { stepTexts } from './texts.ts';
 /** What the rules read of one login. The host calls `noteSessionChanged` after each change. */
 export interface Session extends Eligibility, PresenceView {
   readonly resourcepart: string;
+  /** As it is in the `senders` of its own messages, of which it gets no carbons. */
+  readonly jid?: string;
   readonly isClosed: boolean;
   readonly isDetached: boolean;
   readonly isStalled: boolean;

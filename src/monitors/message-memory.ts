@@ -27,6 +27,8 @@ export interface Message {
   readonly account: string;
   readonly type: 'chat' | 'normal';
   readonly isStorable: boolean;
+  /** The step that has brought it. */
+  readonly arrival: number;
   /** The step since which it has needed a reader. */
   since: number;
   readers: { readonly stream: string; readonly session: Session | undefined }[];
@@ -55,6 +57,8 @@ export class Memory {
   readonly waiting = new Newest<Message[]>(MOST_MESSAGES / 2);
   /** By account, the last step in which the store was asked to keep a message for it. */
   readonly storedAt = new Newest<number>(MOST_MESSAGES);
+  /** The same for a log, which keeps a message from its arrival on. */
+  readonly loggedAt = new Newest<number>(MOST_MESSAGES);
   /** What was written to a session after its client's last acknowledgement, which had this number. */
   readonly unacknowledged = new WeakMap<Session, { readonly acknowledgements: number; readonly messages: Message[] }>();
 }

@@ -56,7 +56,8 @@ function judgeLater(message: Message, { waiting }: Memory): void {
 /** A message that nobody had to read is stored or bounced. Only a sender who is still here shows a bounce. */
 function lossOf(message: Message, sessions: Sessions, memory: Memory): string | undefined {
   const { readers, bouncedOn, isStorable, account, since, sender } = message;
-  const isStored = (memory.storedAt.get(account) ?? 0) >= since;
+  const isStored =
+    (memory.storedAt.get(account) ?? 0) >= since || (memory.loggedAt.get(account) ?? 0) >= message.arrival;
   const isBounced = bouncedOn !== undefined;
   if (readers.length > 0 || isBounced || isStored || !isStorable || sender === undefined) return undefined;
   const isListening =

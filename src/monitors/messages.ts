@@ -114,6 +114,7 @@ export class Messages {
       id,
       from,
       sender,
+      arrival: this.#step,
       since: this.#step,
       readers: [],
       stanzaId: undefined,
@@ -224,8 +225,8 @@ export class Messages {
   }
 
   #noteStored(operation: Storing): void {
-    for (const account of [...storedFor(operation), ...loggedFor(operation)])
-      this.#memory.storedAt.set(account, this.#step);
+    for (const account of storedFor(operation)) this.#memory.storedAt.set(account, this.#step);
+    for (const account of loggedFor(operation)) this.#memory.loggedAt.set(account, this.#step);
     // What was under way to an account goes with it.
     if (operation.op === 'account.remove') this.paused();
   }

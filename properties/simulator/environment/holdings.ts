@@ -40,22 +40,20 @@ export class Holdings {
 
   /** A store has carried out a request. */
   committed(site: string, request: StoreRequest, reply: unknown): void {
-    const commit = (stanza: Stanza | undefined, as: 'offline' | 'aside' | 'full' | undefined): void => {
+    const commit = (stanza: Stanza | undefined, as: 'offline' | 'aside' | 'logged' | 'full' | undefined): void => {
       if (stanza !== undefined) this.#hold({ site }, stanza);
       if (stanza !== undefined && as !== undefined) this.#record({ type: 'committed', site, stanza, as });
     };
     const named = this.#namedIn(request);
     if (request.op === 'offline.append' && reply === 'stored') commit(named[0], request.aside ? 'aside' : 'offline');
     if (request.op === 'offline.append' && reply === 'full' && !request.aside) commit(named[0], 'full');
-    if (request.op === 'inbox.save') for (const stanza of named) commit(stanza, 'offline');
+    if (request.op === 'inbox.save') for (const stanza of named) commit(stanza, 'logged');
     for (const [index, { owner, log }] of request.op === 'archive.append' ? request.entries.entries() : []) {
       const outcome = (reply as ArchiveOutcome[])[index];
       if (typeof outcome !== 'object') continue;
       this.#archived.set(`${owner} ${outcome.id}`, named[index]);
-      commit(
-        named[index],
-        outcome.waits === true || log !== undefined ? 'offline' : outcome.id === 0 ? 'full' : undefined,
-      );
+      if (log !== undefined) commit(named[index], 'logged');
+      else commit(named[index], outcome.waits === true ? 'offline' : outcome.id === 0 ? 'full' : undefined);
     }
   }
 

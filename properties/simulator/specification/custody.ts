@@ -43,7 +43,7 @@ export class Custody {
   diverted: Moment | undefined;
   /** Its link has ended before that server had dealt with it, so the one before answers for it still. */
   isCutOff = false;
-  stored: 'offline' | 'aside' | 'full' | undefined;
+  stored: 'offline' | 'aside' | 'logged' | 'full' | undefined;
   readonly copies: Copy[] = [];
   /** How often a server has consumed it, by that server and its address. */
   readonly consumptions = new Map<string, number>();
@@ -65,7 +65,7 @@ export class Custody {
   }
 
   get isStored(): boolean {
-    return this.stored === 'offline' || this.stored === 'aside';
+    return this.stored !== undefined && this.stored !== 'full';
   }
 
   failureOf(...kinds: Failure['kind'][]): Failure | undefined {
@@ -210,8 +210,8 @@ export class Custodies {
     const custody = this.of(stanza);
     custody.stored = as;
     // A message is set aside as received, so that doesn't bring back one that a dead socket has taken.
-    if (as === 'offline' || (as === 'aside' && custody.loss?.name !== 'dead-socket')) custody.loss = undefined;
-    if (as !== 'aside' && site === stanza.message.home) this.#divert(stanza, { step, at });
+    if (as === 'offline' || (as !== 'full' && custody.loss?.name !== 'dead-socket')) custody.loss = undefined;
+    if ((as === 'offline' || as === 'full') && site === stanza.message.home) this.#divert(stanza, { step, at });
   }
 
   #consumed(connection: Connection, item: MessageItem, now: Moment): void {

@@ -145,12 +145,13 @@ export type Event =
   /** A client has begun to read slowly, or has stopped. Its connection has ended, perhaps under it. */
   | { readonly type: 'slowed'; readonly connection: Connection; readonly pace: Pace }
   | { readonly type: 'disconnected'; readonly connection: Connection; readonly isCut?: boolean }
-  /** A store keeps a stanza for an absent user or for one with presence, or has said that it has no room for it. */
+  /** A store keeps a stanza for an absent user or for one with presence, or has said that it has no room for it.
+   *  `logged` says nothing of who is there: a log has each message that the archive or a save has taken. */
   | {
       readonly type: 'committed';
       readonly site: string;
       readonly stanza: Stanza;
-      readonly as: 'offline' | 'aside' | 'full';
+      readonly as: 'offline' | 'aside' | 'logged' | 'full';
     }
   /** A failure has destroyed the copies of these stanzas in one place: a write to the store, the memory of a server,
    *  or a socket. */

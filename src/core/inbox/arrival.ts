@@ -9,6 +9,7 @@ import { claimedNumberOf } from '../archive/ids.ts';
 import { mark, numberIn } from '../archive/marked.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { isCopiedIn } from '../messages/carbons.ts';
+import { isAnyComing } from '../messages/coming.ts';
 import { traitsOf } from '../messages/content.ts';
 import { decisionOf } from '../messages/decision.ts';
 import { dropUnstorable, refuseUnstored } from '../messages/deliver.ts';
@@ -79,6 +80,7 @@ export function enterLog(
     return dropUnstorable(kernel, message, to)
       ? undefined
       : refuseUnstored(kernel, message, to, undefined, 'no-account');
+  if (reach.reach !== 'route') isAnyComing(account);
   const entry = new MessageEntry(traits, sendersOf(message.attrs), to, at, xml);
   [entry.kind, entry.isArchived, entry.isShared] = [kindOf(message), isArchiving === true, shared !== undefined];
   if (reader !== undefined && shared?.position !== undefined) {

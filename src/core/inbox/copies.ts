@@ -2,6 +2,7 @@
  *  XEP-0313 §6.3, DESIGN D11, D33. Not here: which copy is due (machines/inbox/writer.ts). @module */
 import { parse } from 'ltx';
 import { noteLog } from '../../../machines/account/advance.ts';
+import { isRecipient } from '../../../machines/inbox/choice.ts';
 import type { Copy } from '../../../machines/inbox/state.ts';
 import { pageLengthOf } from '../config/config.ts';
 import type { Kernel } from '../kernel/kernel.ts';
@@ -49,7 +50,7 @@ function parcelFor(kernel: Kernel, copy: Copy, entry: MessageEntry): Parcel {
   const [session, { xml, kind, to, at }] = [sessionOf(copy), entry];
   const forOccupant = copy.isCopied ? occupantCopyOf(kernel, entry, session) : undefined;
   if (forOccupant !== undefined) return forOccupant;
-  if (copy.reason === 'copied')
+  if (!isRecipient(copy))
     return parcelAs(kinds.carbon, wrapped('received', to.bare, entry.about?.type ?? 'chat', xml)(session.jid));
   if (entry.fate === 'stored') {
     followUp(kernel, xml, to.bare, { code: 'sent-from-store', session: session.jid });
@@ -84,8 +85,9 @@ export function awaitReceipt(kernel: Kernel, copy: Copy, { xml, kind }: Parcel):
   const isCurrent = (): boolean => copy.stage === 'sent' && copy.repeats === repeats;
   const confirmation = (isSent: boolean): void => {
     if (!isCurrent()) return;
-    if (!isSent) announceReturned(kernel, copy);
-    settleCopy(kernel, copy, isSent ? 'copy.confirmed' : 'copy.lost');
+    if (isSent) return settleCopy(kernel, copy, 'copy.confirmed');
+    announceReturned(kernel, copy);
+    noteLog(kernel, session.account, { type: 'copy.returned', copy });
   };
   const receipt = (isReceived: boolean): void => {
     if (!isCurrent()) return;

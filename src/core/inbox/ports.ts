@@ -49,7 +49,10 @@ export class LogPorts implements Ports {
 
   canWrite(session: Resource): boolean {
     // Nothing may be written to a new session before the result of its binding.
-    return session.canWrite && session.isReachable && !session.stream.state.hasTag('negotiating');
+    if (!session.canWrite || !session.isReachable || session.stream.state.hasTag('negotiating')) return false;
+    // A first presence counts from when it is read, so no receipt may come before it is processed (messages/coming.ts).
+    for (const { awaited } of this.#account.resources.values()) if (awaited !== undefined) return false;
+    return true;
   }
 
   canCatchUp(session: Resource): boolean {

@@ -2,6 +2,9 @@
  *  nothing until somebody asks, and can't be out of date. Not here: stored messages, which have their fate. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { isUnsent } from '../../../machines/inbox/copies.ts';
+import type { Inbox } from '../../../machines/inbox/state.ts';
+import { MessageEntry, ParcelEntry, sessionOf } from '../inbox/entry.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { MessageName } from '../kernel/observer.ts';
 import type { ShardRequest } from '../kernel/shard-request.ts';
@@ -12,7 +15,6 @@ import { mayBeReturn } from '../messages/returned.ts';
 import { hasFate, messageNameOf } from '../messages/report.ts';
 import type { Parcel } from '../state/parcel.ts';
 import type { Account, Entry, Resource } from '../state/resources.ts';
-import { isCopy } from '../state/resources.ts';
 import type { StoreRequest } from '../store/store.ts';
 import { unpack } from '../xml/packed.ts';
 import { sharingIn } from '../store/shared-operations.ts';
@@ -26,6 +28,7 @@ export function* waitingMessagesIn(kernel: Kernel, federated: Iterable<WaitingMe
   for (const resource of kernel.detached) yield* queuedFor(kernel, resource);
   yield* federated;
   for (const account of kernel.accounts.values()) if (!account.inbox.waiting.isEmpty) yield* heldFor(account);
+  for (const account of kernel.accounts.values()) if (account.log !== undefined) yield* unsentIn(account, account.log);
   for (const service of kernel.services.values()) yield* service.waitingMessages?.() ?? [];
   for (const request of kernel.pendingRequests()) yield* carriedBy(request);
   for (const { queue, resource } of kernel.streams.values()) {
@@ -51,7 +54,8 @@ function* queuedFor(kernel: Kernel, resource: Resource): Generator<WaitingMessag
     const to = type === 'error' ? entryOf(parcel)?.to : undefined;
     const isKept = to !== undefined && (isArchivedError(read(), to) || mayBeReturn(kernel, read(), to));
     const entry = entryOf(parcel);
-    const hasOthers = entry?.isForOneSession === false && entry.account.resources.size > 1;
+    const isForUser = entry instanceof MessageEntry ? entry.address === undefined : entry?.isForOneSession === false;
+    const hasOthers = isForUser && resource.account.resources.size > 1;
     const isDropped = !isKept && !hasOthers && (entry?.traits ?? traitsOf(read())).isForTheMoment;
     const otherwise = isDropped ? 'dropped' : 'decided-again';
     return { code: 'resumption', session, detachedAt: outbox.detachedAt, expiresAt, otherwise, hasPush: !!push };
@@ -69,14 +73,15 @@ function* queuedFor(kernel: Kernel, resource: Resource): Generator<WaitingMessag
   }
 }
 
-const entryOf = (parcel: Parcel): Entry | undefined => (isCopy(parcel) ? parcel.entry : undefined);
+const entryOf = ({ entry }: Parcel) => entry as Entry | MessageEntry | undefined;
 
 /** The message whose fate depends on a stanza for a session; undefined where there is none. */
 function owedIn(parcel: Parcel, { account }: Resource): MessageName | undefined {
   const { xml, kind, receipt } = parcel;
   if (receipt === undefined || kind.name !== 'message') return undefined;
   const message = entryOf(parcel);
-  if (message !== undefined && [message, ...message.siblings].some((each) => hasFate(each))) return undefined;
+  if (message instanceof MessageEntry ? message.fate : message?.siblings.concat(message).some((each) => hasFate(each)))
+    return undefined;
   if (message?.about !== undefined) {
     const { type, id, from } = message.about;
     return { type, id, from, to: message.to.full ?? message.to.bare };
@@ -107,9 +112,23 @@ function* heldFor(account: Account): Generator<WaitingMessage> {
   }
 }
 
-function waitFor({ jid: session, isHeldBack, isCongested, login }: Resource): Wait {
+/** What is in an account's log, and in no queue of a session. One that the archive takes is listed there. */
+function* unsentIn({ jid, resources }: Account, { entries }: Inbox): Generator<WaitingMessage> {
+  for (const entry of entries.values()) {
+    const [session] = entry.copies.map(sessionOf);
+    if (entry.text === 'archiving' || !entry.copies.every(isUnsent)) continue;
+    const cause = session ?? resources.values().find(({ isHeldBack }) => isHeldBack);
+    const wait = entry.isBlocked ? ({ code: 'earlier-message' } as const) : cause && waitFor(cause);
+    if (entry instanceof MessageEntry && entry.fate === undefined)
+      yield { ...messageNameOf(entry.xml, jid), since: entry.at, wait: wait ?? { code: 'store' } };
+    const name = entry instanceof ParcelEntry && session !== undefined ? owedIn(entry.parcel, session) : undefined;
+    if (name && wait) yield { ...name, since: undefined, wait };
+  }
+}
+
+function waitFor({ jid: session, isHeldBack, isCongested, login, awaited, reader }: Resource): Wait {
   if (login.hasTag('holdsBack')) return { code: 'first-presence', session, isLoggingIn: true };
-  if (!isHeldBack) return { code: 'first-presence', session };
+  if (!isHeldBack || (awaited !== undefined && reader !== undefined)) return { code: 'first-presence', session };
   return { code: isCongested ? 'slow-reader' : 'stored-first', session };
 }
 
