@@ -6,7 +6,8 @@ import { isRecipient } from '../../../machines/inbox/choice.ts';
 import type { Copy } from '../../../machines/inbox/state.ts';
 import { pageLengthOf } from '../config/config.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { advanceOutbox, write } from '../kernel/write.ts';
+import { perCore } from '../kernel/per-core.ts';
+import { advanceOutbox, requestReceipt, write } from '../kernel/write.ts';
 import { wrapped } from '../messages/carbons.ts';
 import { hasEnded, stamp, stamped } from '../messages/offline.ts';
 import { tracked } from '../messages/receipts.ts';
@@ -75,7 +76,22 @@ function writeMessage(kernel: Kernel, copy: Copy, entry: MessageEntry): void {
   const parcel = awaitReceipt(kernel, copy, parcelFor(kernel, copy, entry));
   announce(kernel, entry);
   write(kernel, session, tracked(session, entry, parcel));
-  if (isEarlier && !hasRoomForPage(kernel, session)) advanceOutbox(kernel, session, { type: 'ack.wanted' });
+  if (isEarlier || parcel.kind === kinds.stored) askAfterPage(kernel, session);
+}
+
+/** The sessions that were written earlier messages in the running step. */
+const catchingUpOf = perCore(() => new Set<Resource>());
+
+/** One request follows all these messages. It is made at once if the next page waits for its answer. */
+function askAfterPage(kernel: Kernel, session: Resource): void {
+  const sessions = catchingUpOf(kernel);
+  if (!session.acknowledges || sessions.has(session)) return;
+  sessions.add(session);
+  kernel.steps.defer(() => {
+    sessions.delete(session);
+    requestReceipt(kernel, session);
+    if (!hasRoomForPage(kernel, session)) advanceOutbox(kernel, session, { type: 'ack.wanted' });
+  });
 }
 
 /** Makes the parcel whose receipt settles a copy. For one in a socket, that receipt only says that it is written. */

@@ -104,10 +104,7 @@ export class LogPorts implements Ports {
   }
 
   withdrawn(copy: Copy): void {
-    const [entry, { session, inbox }] = [copy.entry as MessageEntry, copy.reader];
-    // A client that has asked for a session is written its messages again.
-    if (!session.isDraining && !session.isDetached) return;
-    entry.isReceived = !inbox.needs.isOpen(copy.position);
+    (copy.entry as MessageEntry).isReceived = !copy.reader.inbox.needs.isOpen(copy.position);
     announceReturned(this.#kernel, copy);
   }
 
