@@ -52,6 +52,9 @@ export default defineConfig(({ mode }) => {
         (file) => /^test\/src\/core\/(?!modules|homes|traces)\w+\//.test(file) && projectOf(file) === 'tests',
       )
     : [];
+  const withLog = process.argv.includes('--project=log')
+    ? files.filter((file) => /^test\/(scenarios|src\/core)\//.test(file) && projectOf(file) === 'tests')
+    : [];
   const projects = [
     project('tests', { ...native, globalSetup: 'test/support/built.ts', isolate: false }),
     project('isolated', {
@@ -70,10 +73,10 @@ export default defineConfig(({ mode }) => {
     }),
     project('log', {
       ...native,
-      include: process.argv.includes('--project=log') ? files.filter((file) => projectOf(file) === 'tests') : [],
+      include: withLog,
       globalSetup: 'test/support/built.ts',
       isolate: false,
-      setupFiles: ['test/support/choose-log.js', ...common.setupFiles],
+      setupFiles: [...common.setupFiles, 'test/support/with-log.ts'],
     }),
     project('guarantees', { ...native, include: guarantees, testTimeout: 0 }),
   ];

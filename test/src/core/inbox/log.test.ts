@@ -1,0 +1,133 @@
+/** What a log keeps, and in which order, when lines die, limits are reached and servers crash. Spec: DESIGN D33.
+ *  @module */
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { memoryStore } from '../../../../src/stores/memory/memory.ts';
+import { sqliteStore } from '../../../../src/stores/sqlite/sqlite.ts';
+import { InProcess } from '../../../support/world/in-process.ts';
+
+const LOG = Symbol.for('waystate.log');
+const wasChosen = LOG in globalThis;
+const RESUMABLE = '<enable xmlns="urn:xmpp:sm:3" resume="true"/>';
+const OPT_OUT = '<presence><priority>-1</priority></presence>';
+const UNARCHIVED = '<no-permanent-store xmlns="urn:xmpp:hints"/>';
+
+let directory;
+
+beforeEach(() => void (globalThis[LOG] = true));
+afterEach(() => void (wasChosen || delete globalThis[LOG]));
+
+describe.each([
+  ['memory', () => memoryStore()],
+  [
+    'SQLite',
+    () =>
+      sqliteStore({
+        directory: (directory = mkdtempDisposableSync(join(tmpdir(), 'log-'))).path,
+        synchronous: 'normal',
+      }),
+  ],
+])('with the store in %s', (_, open) => {
+  let [store, world, romeo, epoch] = [];
+
+  async function start(config = {}) {
+    world = new InProcess({ store, config: { archive: {}, recovery: { epoch: (epoch += 1) }, ...config } });
+    world.feed({ type: 'server.starting' });
+    romeo = await world.connect('romeo', 'orchard');
+  }
+
+  async function send(client, ...stanzas) {
+    for (const xml of stanzas) client.send(xml);
+    await world.settle();
+    return client;
+  }
+
+  const logIn = async (resource, ...first) => send(await world.connect('juliet', resource), ...first);
+  const write = (resource, id, more = '') =>
+    send(romeo, `<message type="chat" id="${id}" to="juliet@localhost${resource}"><body>x</body>${more}</message>`);
+
+  async function heard(client, name = 'message') {
+    const all = [];
+    for (let next; (next = await client.next().catch(() => 'closed')) !== 'closed';) all.push(next);
+    return all.filter((each) => each.name === name).map(({ attrs }) => attrs.id ?? attrs.h);
+  }
+
+  beforeEach(async () => {
+    const opened = await open();
+    [store, epoch] = [{ perform: (request) => opened.perform(request), close: () => opened.close() }, 0];
+    world = new InProcess({ store });
+    for (const name of ['juliet', 'romeo']) await world.account(name);
+  });
+  afterEach(async () => {
+    await world.dispose();
+    directory?.remove();
+  });
+
+  test.each([
+    ['silence', ['recent', 'last']],
+    ['reset', ['recent', 'last']],
+    ['orderly', []],
+  ])('a line without acknowledgements that ends in %s gives back %j', async (end, again) => {
+    await start();
+    const laptop = await logIn('laptop', '<presence/>');
+    await write('', 'old');
+    await world.pass(11_000);
+    await write('', 'recent');
+    await send(laptop, '<iq type="get" id="alive"><ping xmlns="urn:xmpp:ping"/></iq>');
+    await write('', 'last');
+    const { stream } = world.core.standing().find(({ jid }) => jid === laptop.jid);
+    world.feed({ type: 'stream.lost', stream, end });
+    expect(await heard(await logIn('desk', '<presence/>'))).toEqual(again);
+  });
+
+  test('a script without presence takes nothing from the phone, also beyond the limit', async () => {
+    await start({ offlineLimit: 5 });
+    const [script, ids] = [await logIn('script'), Array.from({ length: 12 }, (_, index) => `m${index}`)];
+    for (const id of ids) await write('', id);
+    expect(await heard(script)).toEqual(ids);
+    await send(script, '</stream:stream>');
+    expect(await heard(await logIn('phone', '<presence/>'))).toEqual(ids);
+  });
+
+  test('a crash keeps an acknowledged message that the archive lacks', async () => {
+    await start();
+    (await logIn('phone', RESUMABLE, '<presence/>')).drop();
+    await send(romeo, RESUMABLE);
+    world.isStoreHeld = true;
+    await write('', 'secret', UNARCHIVED);
+    expect(await heard(await send(romeo, '<r xmlns="urn:xmpp:sm:3"/>'), 'a')).not.toContain('1');
+    await world.releaseStore();
+    expect(await heard(romeo, 'a')).toContain('1');
+    await start();
+    expect(await heard(await logIn('desk', '<presence/>'))).toEqual(['secret']);
+  });
+
+  test('a crash keeps the order of what a session held and what was stored', async () => {
+    await start();
+    (await logIn('desk', OPT_OUT, RESUMABLE)).drop();
+    for (const id of ['1', '2', '3']) await write('/desk', id);
+    await write('', '4');
+    await start();
+    expect(await heard(await logIn('phone', '<presence/>'))).toEqual(['1', '2', '3', '4']);
+  });
+
+  test('a message that arrives while the ledger is loaded follows the stored ones', async () => {
+    await start();
+    await write('', 'stored');
+    const phone = await world.logIn('juliet');
+    const { perform } = store;
+    const loading = Promise.withResolvers();
+    store.perform = async (request) => {
+      const reply = await perform(request);
+      if (request.op !== 'inbox.load') return reply;
+      romeo.send('<message type="chat" id="crossing" to="juliet@localhost"><body>x</body></message>');
+      loading.resolve();
+      return reply;
+    };
+    phone.send('<iq id="b" type="set"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind"/></iq><presence/>');
+    await loading.promise;
+    expect(await heard(phone)).toEqual(['stored', 'crossing']);
+  });
+});
