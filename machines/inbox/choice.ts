@@ -55,11 +55,17 @@ const isReservedFrom = ({ since }: Reader, { copies, position }: Entry): boolean
       && !(session.isDetached && position <= since),
   );
 
+/** Whether a message may go only to the resourcepart that it names, as any but a chat must (RFC 6121 §8.5.3.2.1). The
+ *  user has an archived one already, so an error for that would be false. */
+export const isForAddressee = ({ address, traits, isArchived }: Entry): boolean =>
+  address !== undefined && traits.routingType !== 'chat' && traits.room === undefined && !isArchived;
+
 export function mayTake(reader: Reader, position: number, entry: Entry | undefined): boolean {
   const { inbox, session, hidden } = reader;
   if ((isStorable(position) && hidden.has(position)) || (entry !== undefined && !admits(reader, entry))) return false;
   if (isStored(inbox, position) && awaitsFetch(reader, position)) return false;
   if (entry?.address === session.resourcepart) return true;
+  if (entry !== undefined && isForAddressee(entry)) return false;
   if (session.hasOptedOut || !isChosenFor(reader, position, entry) || isPassedOver(reader, position)) return false;
   return entry === undefined || !isReservedFrom(reader, entry) || ignoresRank(reader, position, entry);
 }

@@ -4,7 +4,7 @@
 import { PositionQueue } from '../messages/order/position-queue.ts';
 import { whetherToBare } from '../whether.ts';
 import { chosenIn } from '../which.ts';
-import { admits, findDue, isAvailable, isChosenFor, isDue, isStored } from './choice.ts';
+import { admits, findDue, isAvailable, isChosenFor, isDue, isForAddressee, isStored } from './choice.ts';
 import { isUnsent, removeCopy } from './copies.ts';
 import { isStorable } from './needs.ts';
 import { setAside } from './receipts.ts';
@@ -101,13 +101,14 @@ function endWaitForUnread(reader: Reader): void {
 function collect(inbox: Inbox, entry: Entry): void {
   const [{ needs, entries, readers }, { position, copies, address }] = [inbox, entry];
   const isInMemory = entries.get(position) === entry;
+  const isNamed = ({ session }: Reader): boolean => session.resourcepart === address && !session.isDraining;
+  if (isInMemory && isForAddressee(entry) && copies.length === 0 && !readers.some(isNamed)) giveBack(inbox, entry);
   const isNeeded = needs.isNeeded(position);
   count(inbox, entry, isInMemory && isStorable(position) && needs.open.has(position));
   if (!isInMemory) return;
   if (!isNeeded) secure(inbox, entry);
-  const isNamed = ({ session }: Reader): boolean => session.resourcepart === address && !session.isDraining;
-  if (address !== undefined && (!isNeeded || (isStored(inbox, position) && !readers.some(isNamed))))
-    entry.address = undefined;
+  const losesAddress = address !== undefined && !isForAddressee(entry);
+  if (losesAddress && (!isNeeded || (isStored(inbox, position) && !readers.some(isNamed)))) entry.address = undefined;
   if (copies.length > 0 || entry.text !== 'safe') return;
   if (isNeeded && (!isStored(inbox, position) || entry.address !== undefined || inbox.page.has(position))) return;
   if (isNeeded)
@@ -115,6 +116,14 @@ function collect(inbox: Inbox, entry: Entry): void {
       if (!admits(reader, entry) || !isChosenFor(reader, position, entry)) reader.hidden.add(position);
   entries.delete(position);
   inbox.ports.left(entry);
+}
+
+/** Ends an unreceived message whose addressee has gone, and that no other session may take. */
+function giveBack(inbox: Inbox, entry: Entry): void {
+  entry.address = undefined;
+  if (!inbox.needs.advance(entry.position, { type: 'sessions.gone' }) || !entry.traits.isStorable) return;
+  noteChanged(inbox);
+  inbox.ports.returnToSender(entry);
 }
 
 /** Keeps count of the open messages that sessions hold. */

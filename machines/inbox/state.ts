@@ -186,7 +186,7 @@ export interface Ports {
   transit?(session: Session, state: Reader['state'], event: ReaderEvent | TimerEvent): ReturnType<typeof stepReader>;
   /** The receipt of a login's copy is taken back. */
   withdrawn?(copy: Copy): void;
-  /** Bounces a message that the store has refused. */
+  /** Bounces a message that the store has refused, or whose only addressee has gone. */
   returnToSender(entry: Entry): void;
   /** Reports set-aside messages, or a resourcepart's receipts, that the ledger has no room for. */
   gaveUp(inbox: Inbox, positions: RangeSet): void;

@@ -1,6 +1,6 @@
 /** The only writer of a log. It writes the lowest position that is due to a session, unless that is blocked. Spec:
  *  RFC 6120 §10.1, DESIGN D8, D19, D28, D33. Not here: what is due (choice.ts). @module */
-import { endsMessages, findDue, isDue } from './choice.ts';
+import { endsMessages, findDue, isDue, isForAddressee } from './choice.ts';
 import { addCopy, setStage } from './copies.ts';
 import { isStorable } from './needs.ts';
 import { RangeSet } from './range-set.ts';
@@ -63,13 +63,16 @@ function nextFor(reader: Reader): Copy | undefined {
 export const lags = ({ queue, state, untested, offered }: Reader): boolean =>
   queue.first !== undefined || (state.hasTag('takesEarlier') && (untested.size > 0 || offered.first !== undefined));
 
+/** Whether a session has a copy only because the message names its resourcepart. */
+const isNamed = ({ reason, entry }: Copy): boolean => reason === 'named' || isForAddressee(entry);
+
 /** Writes to a session all that it is due, and has room for. */
 export function pump(reader: Reader): void {
   const { inbox, session } = reader;
   while (session.isDraining || inbox.ports.canWrite(session)) {
     const copy = nextFor(reader);
     if (copy === undefined) return;
-    const mayBeAside = copy.reason !== 'named' && isStorable(copy.position);
+    const mayBeAside = !isNamed(copy) && isStorable(copy.position);
     setStage(copy, 'sent');
     copy.isSpare = mayBeAside && session.hasOptedOut;
     copy.isFinal = !mayBeAside || (endsMessages(reader) && !copy.isSpare);
