@@ -64,7 +64,8 @@ export const lags = ({ queue, state, untested, offered }: Reader): boolean =>
   queue.first !== undefined || (state.hasTag('takesEarlier') && (untested.size > 0 || offered.first !== undefined));
 
 /** Whether a session has a copy only because the message names its resourcepart. */
-const isNamed = ({ reason, entry }: Copy): boolean => reason === 'named' || isForAddressee(entry);
+const isNamed = ({ reason, entry, reader }: Copy): boolean =>
+  reason === 'named' || isForAddressee(entry) || (reason === 'earlier' && reader.session.hasOptedOut);
 
 /** Writes to a session all that it is due, and has room for. */
 export function pump(reader: Reader): void {

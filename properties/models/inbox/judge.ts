@@ -41,7 +41,8 @@ export class Judge {
     this.#judgeOrder(client, fact, isChosen);
     client.read.push(fact);
     client.unseen.push(fact);
-    const mayBeAside = fact.kind === 'chat' && !fact.owners.includes(client);
+    const isNamed = fact.owners.includes(client) || (client.hasOptedOut && !fact.copied.includes(client));
+    const mayBeAside = fact.kind === 'chat' && !isNamed;
     const [isSpare, isFinal] = [mayBeAside && client.hasOptedOut, !mayBeAside || client.isAvailable];
     client.unreceived.push({ fact, isArchived, isSpare, isFinal });
   }

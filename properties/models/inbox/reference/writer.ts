@@ -39,7 +39,7 @@ export function pump(inbox: Inbox, session: Session): void {
     const p = nextFor(inbox, session);
     if (p === undefined) break;
     const message = textAt(inbox, p);
-    const { isOwn = false, isCopied = false } = session.queue.find((copy) => copy.p === p) ?? {};
+    const { isOwn = hasOptedOut(session), isCopied = false } = session.queue.find((copy) => copy.p === p) ?? {};
     const mayBeAside = !isOwn && isStorable(p);
     const isSpare = mayBeAside && hasOptedOut(session);
     if (mayBeAside && !isSpare) session.place = Math.max(session.place, p);
