@@ -1,15 +1,17 @@
 /** An embedder's account, changed in place: turns the events of `stepAccount` into the steps that the core runs too.
  *  Not here: those steps (advance.ts), the effects (host.ts). @module */
 import { sendersOf } from '../messages/entry.ts';
+import type { Arrival } from '../messages/entry.ts';
 import { STORE_RETRY_MS } from '../resource/clock.ts';
 import { messageTypeOf } from '../resource/recipients.ts';
 import { acceptMessage, advanceSession, noteMessage, settleAccount } from './advance.ts';
 import type { SessionStepEvent } from './advance.ts';
-import type { AccountEffect, AccountEvent } from './api.ts';
+import type { AccountEffect, AccountEvent, AccountState } from './api.ts';
 import { EffectCollector } from './host.ts';
 import type { TimerKind } from './lifecycle.ts';
 import { MessageEntry, SessionRecord, retryTimerOf, timerOf } from './records.ts';
 import { restart } from './restart.ts';
+import { save } from './saved.ts';
 import { checkEvent } from './validation.ts';
 
 type EventOf<Type> = Extract<AccountEvent, { type: Type }>;
@@ -21,13 +23,17 @@ export class AccountDraft extends EffectCollector {
     return sessions.size + inbox.size + requests.size === 0;
   }
 
+  toState(): AccountState {
+    return save(this.account);
+  }
+
   /** @returns the effects; undefined if the event means nothing
    *  @throws TypeError for a malformed event */
   step(event: AccountEvent): readonly AccountEffect[] | undefined {
     const { account } = this;
-    checkEvent(event, account.table);
+    checkEvent(event, account.table, account.log !== undefined);
     account.at += 1;
-    if (!this.#take(event)) return void (account.at -= 1);
+    if (!this.takeEvent(event)) return void (account.at -= 1);
     settleAccount(this, account);
     return this.finish();
   }
@@ -51,7 +57,7 @@ export class AccountDraft extends EffectCollector {
     return false;
   }
 
-  #take(event: AccountEvent): boolean {
+  protected takeEvent(event: AccountEvent): boolean {
     const { account } = this;
     switch (event.type) {
       case 'server.restarted':
@@ -99,9 +105,7 @@ export class AccountDraft extends EffectCollector {
   }
 
   #accept(event: EventOf<'message.accepted'>): true {
-    const [{ account }, { message, from, resource }] = [this, event];
-    const [type, traits] = [messageTypeOf(event.messageType), traitsOf(event)];
-    const arrival = { resourcepart: resource || undefined, senders: sendersOf({ from, type }), traits };
+    const [{ account }, { message }, arrival] = [this, event, arrivalOf(event)];
     const entry = account.inbox.add(new MessageEntry(account, account.inbox.nextPosition(), message, arrival));
     acceptMessage(this, entry);
     return true;
@@ -190,6 +194,11 @@ export class AccountDraft extends EffectCollector {
 
 function checkWritten({ id, written }: SessionRecord, upTo: number): void {
   if (upTo > written) throw new TypeError(`Only ${written} messages were written to '${id}', not ${upTo}.`);
+}
+
+export function arrivalOf(event: EventOf<'message.accepted'>): Arrival {
+  const senders = sendersOf({ from: event.from, type: messageTypeOf(event.messageType) });
+  return { resourcepart: event.resource || undefined, senders, traits: traitsOf(event) };
 }
 
 /** How an accepted message is routed, and whether it is ever stored. */

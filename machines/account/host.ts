@@ -17,6 +17,7 @@ import { saveResource } from '../resource/saved.ts';
 import { stepResource } from '../resource/step.ts';
 import { fixedTimers } from '../resource/timers.ts';
 import { whetherToBare, whetherToFull } from '../whether.ts';
+import type { Reach } from '../whether.ts';
 import { advanceSession, noteCopy, noteSession } from './advance.ts';
 import type { AccountEffect, AccountState } from './api.ts';
 import { DefaultPorts } from './default-ports.ts';
@@ -28,8 +29,13 @@ import { load } from './saved.ts';
 /** Gives the observer of a session's machines, by its id. */
 export type ObserverOf = (session: string) => ResourceObserver | undefined;
 
+type Routed = Exclude<Reach<SessionRecord>, { reach: 'bounce' | 'drop' }> | undefined;
+
 /** The store doesn't say who has sent a message, so those that come back from it share one order. */
-const fromStore = { senders: [''], traits: { isStorable: true, isForTheMoment: false, routingType: 'chat' } } as const;
+export const fromStore = {
+  senders: [''],
+  traits: { isStorable: true, isForTheMoment: false, routingType: 'chat' },
+} as const;
 
 /** A login remembers at least so many messages: a low `queueLimit` must not lose what its client has missed. */
 const MIN_EARLY = 1_000;
@@ -76,7 +82,11 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
     };
   }
 
-  routeOrRefuse(entry: MessageEntry): ReturnType<Ports['routeOrRefuse']> {
+  routeOrRefuse(entry: MessageEntry): Routed {
+    return this.reachOf(entry);
+  }
+
+  protected reachOf(entry: Pick<MessageEntry, 'message' | 'traits' | 'resourcepart'>): Routed {
     const { traits, resourcepart, message } = entry;
     const sessions = [...this.account.resources.values()].filter((each) => !each.isEnding);
     const named = sessions.find((session) => session.resourcepart === resourcepart);
@@ -88,7 +98,7 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
     return undefined;
   }
 
-  returnToSender({ message, traits }: MessageEntry): void {
+  returnToSender({ message, traits }: Pick<MessageEntry, 'message' | 'traits'>): void {
     if (traits.isReturned)
       this.effects.push({ type: 'drop', message, rule: 'RFC 6120 §8.3.1: an error gets no error' });
     else this.effects.push({ type: 'return', message, isReturned: true });
@@ -103,12 +113,16 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
   store(entry: MessageEntry): undefined {
     const { message } = entry;
     if (!entry.traits.isStorable) {
-      this.effects.push({ type: 'drop', message, rule: 'XEP-0160 §3: it is of no use later' });
+      this.dropUnstorable(message);
       return noteRefused(this, entry);
     }
     advanceEntry(this, entry, { type: 'store.asked' });
     this.account.inbox.noteStored();
     this.effects.push({ type: 'store', request: this.#ask({ type: 'store', entry }), message });
+  }
+
+  dropUnstorable(message: unknown): void {
+    this.effects.push({ type: 'drop', message, rule: 'XEP-0160 §3: it is of no use later' });
   }
 
   /** Repeats a request, if it is one to store a message. */

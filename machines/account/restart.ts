@@ -3,8 +3,9 @@
 import { advanceSession, noteAccount, noteSession } from './advance.ts';
 import type { EffectCollector } from './host.ts';
 
-/** @param resumable the sessions that are to wait for their clients, if they have enabled resumption */
-export function restart(host: EffectCollector, resumable: readonly string[]): void {
+/** @param resumable the sessions that are to wait for their clients, if they have enabled resumption
+ *  @param repeatForLog repeats the requests of an account with a log */
+export function restart(host: EffectCollector, resumable: readonly string[], repeatForLog?: () => void): void {
   const { account } = host;
   const [sessions, requests] = [[...account.resources.values()], [...account.requests]];
   for (const [timer, delayMs] of account.timers) host.effects.push({ type: 'startTimer', timer, delayMs });
@@ -13,7 +14,8 @@ export function restart(host: EffectCollector, resumable: readonly string[]): vo
   );
   host.setEnding(ending, true);
   // The store may have taken more than the state knows of.
-  account.inbox.noteStored();
+  if (repeatForLog === undefined) account.inbox.noteStored();
+  else repeatForLog();
   for (const [request] of requests) host.storeAgain(request);
   // All copies are lost before any message is decided about, so that the store gets them in their order.
   for (const session of ending) noteSession(host, session, { type: 'session.crashed' });

@@ -1,7 +1,10 @@
 /** Refuses an event whose fields would corrupt an account's state, with the name of the field. Not here: the fields of
  *  a resource's events (machines/resource/run.ts). @module */
+import type { LedgerRecord } from '../inbox/needs.ts';
+import type { Ranges } from '../messages/ranges.ts';
 import type { Table } from '../resource/rules.ts';
 import type { AccountEvent, AccountStoredMessage } from './api.ts';
+import { STORED_HEAD } from './with-log/positions.ts';
 
 const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
 const isDuration = (value: unknown): boolean => Number.isFinite(value) && (value as number) >= 0;
@@ -62,15 +65,33 @@ const fields: Readonly<Partial<Record<AccountEvent['type'], Readonly<Record<stri
   'timer.expired': { timer: text },
 };
 
+const isRanges = (value: unknown, head: number): boolean =>
+  Array.isArray(value)
+  && (value as Partial<Ranges>).every((each) => isCount(each?.after) && isCount(each?.upTo) && each!.upTo <= head);
+
+function isLedger(value: unknown): boolean {
+  const { head, open, aside, had } = Object(value) as LedgerRecord;
+  const isName = (each: unknown): boolean => Array.isArray(each) && isText(each[0]) && isRanges(each[1], head);
+  if (!isCount(head) || head > STORED_HEAD) return false;
+  return isRanges(open, head) && isRanges(aside, head) && Array.isArray(had) && had.every(isName);
+}
+
+/** An account with a log has one further event. */
+const fieldsWithLog: typeof fields & Record<'ledger.loaded', Readonly<Record<string, Field>>> = {
+  ...fields,
+  'ledger.loaded': { request: count, ledger: [isLedger, '{ head, open, aside, had }, with no range beyond the head,'] },
+};
+
 /** The types of all events of an account. */
 export const eventTypes = ({ entries }: Table): string[] => [...new Set(Object.keys({ ...fields, ...entries }))];
 
 /** @throws TypeError for what is not an event of an account */
-export function checkEvent(event: AccountEvent, { entries }: Table): void {
+export function checkEvent(event: AccountEvent, { entries }: Table, hasLog = false): void {
+  const known = hasLog ? fieldsWithLog : fields;
   const type = (event as AccountEvent | undefined)?.type;
-  if (type === undefined || !(Object.hasOwn(fields, type) || Object.hasOwn(entries, type)))
+  if (type === undefined || !(Object.hasOwn(known, type) || Object.hasOwn(entries, type)))
     throw new TypeError(`An account has no event of the type '${String(type)}'.`);
-  for (const [name, [isRight, what]] of Object.entries(fields[type] ?? ofClient))
+  for (const [name, [isRight, what]] of Object.entries(known[type] ?? ofClient))
     if (!isRight(event[name as keyof AccountEvent]))
       throw new TypeError(`The event '${type}' needs ${what} as its \`${name}\`.`);
   if (event.type === 'store.loaded' && event.more && event.messages.length === 0)

@@ -5,7 +5,8 @@ import { VERSION, plain, saveResource } from '../resource/saved.ts';
 import type { AccountEvent, AccountSession, AccountState } from './api.ts';
 import { AccountDraft } from './draft.ts';
 import type { AccountRecord, SessionRecord } from './records.ts';
-import { save } from './saved.ts';
+import { LogDraft } from './with-log/draft.ts';
+import { hasLog } from './with-log/saved.ts';
 
 /** Up to so many messages, requests and rooms, saving is as cheap as the getters. */
 const SMALL = 16;
@@ -27,8 +28,10 @@ interface Version {
 
 const versions = new WeakMap<AccountState, Version>();
 
+export const draftOf = (state: AccountState): AccountDraft => new (hasLog(state) ? LogDraft : AccountDraft)(state);
+
 function replay(log: Log): AccountDraft {
-  const [draft, events] = [new AccountDraft(log.base), [] as AccountEvent[]];
+  const [draft, events] = [draftOf(log.base), [] as AccountEvent[]];
   for (let each: Log | undefined = log; each !== undefined; each = each.earlier) events.push(each.event);
   for (const event of events.reverse()) draft.step(event);
   return draft;
@@ -37,7 +40,7 @@ function replay(log: Log): AccountDraft {
 /** The account of a state, for one step to change. */
 export function checkOut(state: AccountState): AccountDraft {
   const version = versions.get(state);
-  if (version === undefined) return new AccountDraft(state);
+  if (version === undefined) return draftOf(state);
   const { draft = replay(version.log) } = version;
   version.draft = undefined;
   return draft;
@@ -51,7 +54,7 @@ export function commit(before: AccountState, draft: AccountDraft, event: Account
   if (event === undefined) return before;
   const [size, length] = [sizeOf(account), (former?.log.length ?? 0) + 1];
   // A log that has outgrown the account ends here, which spreads the cost of saving over its events.
-  if (size <= SMALL || length > 2 * size) return save(account);
+  if (size <= SMALL || length > 2 * size) return draft.toState();
   const log = { base: former?.log.base ?? before, event: copyOf(event), earlier: former?.log, length };
   const version: Version = { log, draft };
   const state = stateOf(account, savedOf(version), log.base.version);
@@ -60,27 +63,27 @@ export function commit(before: AccountState, draft: AccountDraft, event: Account
 }
 
 const savedOf = (version: Version) => (): AccountState =>
-  (version.saved ??= save((version.draft ?? replay(version.log)).account));
+  (version.saved ??= (version.draft ?? replay(version.log)).toState());
 
-function sizeOf({ inbox, requests, sessions }: AccountRecord): number {
-  let size = inbox.size + inbox.waiting.length + requests.size;
+function sizeOf({ inbox, log, requests, sessions }: AccountRecord): number {
+  let size = inbox.size + inbox.waiting.length + requests.size + (log?.entries.size ?? 0);
   for (const { queue, visits, early } of sessions.values())
     size += queue.length + (visits?.size ?? 0) + (early?.messages.length ?? 0);
   return size;
 }
 
 /** A host may use its event, or the rows of a page, again. */
-const copyOf = (event: AccountEvent): AccountEvent =>
-  event.type === 'store.loaded'
-    ? { ...event, messages: event.messages.map((each) => ({ ...each, had: each.had && [...each.had] })) }
-    : { ...event };
+function copyOf(event: AccountEvent): AccountEvent {
+  if (event.type !== 'store.loaded') return 'ledger' in event ? structuredClone(event) : { ...event };
+  return { ...event, messages: event.messages.map((each) => ({ ...each, had: each.had && [...each.had] })) };
+}
 
 function stateOf(account: AccountRecord, saved: () => AccountState, version: number): AccountState {
   const sessions = [...account.sessions.values()].map((session, index) =>
     sessionOf(session, () => saved().sessions[index] as AccountSession),
   );
   const known = { version, settings: account.settings, sessions };
-  return withGetters(known, ['timers', 'requests', 'messages', 'counts'], saved);
+  return withGetters(known, ['timers', 'requests', 'messages', 'counts', ...(account.log ? ['log'] : [])], saved);
 }
 
 /** What hosts read after each step takes no getter. */

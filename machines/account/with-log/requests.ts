@@ -1,0 +1,144 @@
+/** Turns a log's reads and saves into requests to the store, and their answers into events of the log. The first of
+ *  them loads the ledger. Spec: DESIGN D15, D33. Not here: when a read or a save is due (../../inbox/). @module */
+import { RangeSet } from '../../inbox/range-set.ts';
+import type { Inbox, Save } from '../../inbox/state.ts';
+import { noteChanged } from '../../inbox/steps.ts';
+import type { LedgerRecord } from '../../inbox/needs.ts';
+import type { Ranges } from '../../messages/ranges.ts';
+import { STORE_RETRY_MS } from '../../resource/clock.ts';
+import { noteLog } from '../advance.ts';
+import type { AccountEvent } from '../api.ts';
+import { fromStore } from '../host.ts';
+import type { EffectCollector } from '../host.ts';
+import type { LogEvent } from '../log.ts';
+import type { LedgerLoaded, LogAccountEffect, LogRequest } from './api.ts';
+import { mergeLedger, shiftLedger, shiftRanges } from './positions.ts';
+import { LogEntry } from './records.ts';
+
+export type Answer = LedgerLoaded | Extract<AccountEvent, { type: `store.${string}` }>;
+
+/** The pause after a save has failed for now. */
+export const SAVE_RETRY = 'writeRetry log';
+
+const answerTo = { loadLedger: 'ledger.loaded', readTexts: 'store.loaded', saveLedger: 'store.done' } as const;
+
+export class LogRequests {
+  /** What is added to a position of the store to get that in memory; undefined until the ledger is loaded. */
+  offset: number | undefined;
+  /** What the log has asked for, and has no answer to. */
+  reading: Ranges | undefined;
+  saving: Omit<Save, 'ledger'> | undefined;
+  /** What the store has not answered. */
+  readonly asked = new Map<number, LogRequest['type']>();
+  readonly #host: EffectCollector;
+
+  constructor(host: EffectCollector) {
+    this.#host = host;
+  }
+
+  read(positions: Ranges): void {
+    this.reading = positions;
+    if (this.offset === undefined) return this.#load();
+    this.#ask({ type: 'readTexts', request: this.#next(), positions: shiftRanges(positions, -this.offset) });
+  }
+
+  save({ ledger, entries, lasting }: Save): void {
+    const { offset } = this;
+    this.saving = { entries, lasting };
+    if (offset === undefined) return this.#load();
+    const texts = (entries as readonly LogEntry[])
+      .map(({ position, message }) => ({ sequence: position - offset, message }))
+      .sort((one, other) => one.sequence - other.sequence);
+    this.#ask({ type: 'saveLedger', request: this.#next(), ledger: shiftLedger(ledger, -offset), texts });
+  }
+
+  /** Has the log make its save anew, since the one that it waits for will get no answer. */
+  saveAgain(): void {
+    if (this.saving === undefined) return;
+    this.#host.endTimer(SAVE_RETRY);
+    this.saving = { entries: [], lasting: [] };
+    noteChanged(this.#log);
+    this.#answerSave(true);
+    this.#note({ type: 'save.wanted' });
+  }
+
+  /** Repeats the requests of a process that is gone. */
+  repeat(): void {
+    this.asked.clear();
+    if (this.reading !== undefined) this.read(this.reading);
+    this.saveAgain();
+  }
+
+  /** @returns whether the answer is to a request
+   *  @throws TypeError for one of the wrong kind */
+  take(answer: Answer): boolean {
+    const type = this.asked.get(answer.request);
+    if (type === undefined) return false;
+    if (answer.type !== 'store.failed' && answer.type !== answerTo[type])
+      throw new TypeError(`Answer '${type}' with '${answerTo[type]}'.`);
+    this.asked.delete(answer.request);
+    if (answer.type === 'ledger.loaded') this.#takeLedger(answer.ledger);
+    else if (answer.type === 'store.loaded') this.#takeTexts(answer);
+    else if (answer.type === 'store.done') this.#answerSave(true);
+    else this.#takeFailure(type, answer.isTemporary === true);
+    return true;
+  }
+
+  #takeFailure(type: LogRequest['type'], isTemporary: boolean): void {
+    const isOfSave = type !== 'readTexts' && this.saving !== undefined;
+    if (type !== 'saveLedger') this.#answerRead([], undefined);
+    if (isOfSave && isTemporary) this.#host.beginTimer(SAVE_RETRY, STORE_RETRY_MS);
+    else if (isOfSave) this.#answerSave(false);
+  }
+
+  get #log(): Inbox {
+    return this.#host.account.log as Inbox;
+  }
+
+  #load(): void {
+    if (this.asked.size === 0) this.#ask({ type: 'loadLedger', request: this.#next() });
+  }
+
+  #takeLedger(ledger: LedgerRecord): void {
+    const isSaveDue = this.saving !== undefined;
+    this.offset = mergeLedger(this.#log.needs, ledger);
+    this.#log.isChoiceDue = true;
+    if (this.reading === undefined) this.#note({ type: 'log.unblocked' });
+    else this.#answerRead([], []);
+    if (isSaveDue) this.saveAgain();
+  }
+
+  #takeTexts({ messages, more }: Extract<Answer, { type: 'store.loaded' }>): void {
+    const [offset, asked] = [this.offset as number, new RangeSet(this.reading)];
+    const entryOf = ({ sequence, message }: (typeof messages)[number]): LogEntry =>
+      Object.assign(new LogEntry(message, fromStore.traits, fromStore.senders), { position: sequence + offset });
+    const found = messages.map(entryOf).filter(({ position }) => asked.has(position));
+    this.#answerRead((more ? asked.intersection(RangeSet.upTo(found.at(-1)?.position ?? 0)) : asked).ranges, found);
+  }
+
+  #answerRead(positions: Ranges, found: readonly LogEntry[] | undefined): void {
+    if (this.reading === undefined) return;
+    this.reading = undefined;
+    this.#note({ type: 'read.answered', positions: new RangeSet(positions), found });
+  }
+
+  #answerSave(isDone: boolean): void {
+    const save = this.saving as Save;
+    this.#host.endTimer(SAVE_RETRY);
+    this.saving = undefined;
+    this.#note({ type: 'save.answered', save, isDone });
+  }
+
+  #note(event: LogEvent): void {
+    noteLog(this.#host, this.#host.account, event);
+  }
+
+  #next(): number {
+    return (this.#host.account.lastRequest += 1);
+  }
+
+  #ask(request: LogRequest): void {
+    this.asked.set(request.request, request.type);
+    (this.#host.effects as LogAccountEffect[]).push(request);
+  }
+}

@@ -1,0 +1,164 @@
+/** An account's log as JSON, and back. The JSON has only facts: what `settle` derives from them is left out. Not here:
+ *  the sessions (../saved.ts). @module */
+import { addCopy, setStage } from '../../inbox/copies.ts';
+import { stepLedger } from '../../inbox/ledger.ts';
+import type { LoadedLedger } from '../../inbox/needs.ts';
+import { RangeSet } from '../../inbox/range-set.ts';
+import { stepReader } from '../../inbox/reader.ts';
+import { Inbox, Reader } from '../../inbox/state.ts';
+import type { Copy, Entry, Ports } from '../../inbox/state.ts';
+import { stepTexts } from '../../inbox/texts.ts';
+import { isAvailable } from '../../inbox/choice.ts';
+import type { Ranges } from '../../messages/ranges.ts';
+import { resolve } from '../../resource/saved.ts';
+import type { AccountState } from '../api.ts';
+import type { LogSession } from '../log.ts';
+import type { AccountRecord, SessionRecord } from '../records.ts';
+import { save } from '../saved.ts';
+import type { LogRequest } from './api.ts';
+import { unloadedLedger } from './positions.ts';
+import { LogEntry } from './records.ts';
+import type { LogRequests } from './requests.ts';
+
+type SavedCopy = Pick<Copy, 'stage' | 'reason' | 'repeats' | 'isSpare' | 'isFinal'> & { readonly session: string };
+
+interface SavedEntry extends Pick<LogEntry, 'message' | 'position' | 'arrival' | 'senders' | 'text' | 'isReceived'> {
+  readonly address?: string;
+  /** The ledger's ranges don't say this of a message that is never stored. */
+  readonly isOpen: boolean;
+  readonly copies: readonly SavedCopy[];
+}
+
+/** A copy is the position of its entry. */
+interface SavedReader extends Pick<Reader, 'horizon' | 'since' | 'place' | 'isListening'> {
+  readonly session: string;
+  readonly state: unknown;
+  readonly recent: Ranges;
+  readonly login?: readonly number[];
+  readonly uncounted: readonly number[];
+  readonly lastPage: readonly number[];
+  readonly sent: readonly (readonly [number: number, position: number])[];
+}
+
+interface SavedLog {
+  readonly needs: LoadedLedger;
+  readonly ledger: unknown;
+  readonly texts: unknown;
+  readonly storedUpTo: number;
+  readonly page: Ranges;
+  readonly lasting: Ranges;
+  readonly readers: readonly SavedReader[];
+  readonly offset?: number;
+  readonly reading?: Ranges;
+  readonly saving?: { readonly positions: readonly number[]; readonly lasting: Ranges };
+}
+
+export interface SavedWithLog extends AccountState {
+  /** This field marks a state whose inbox is a log. */
+  readonly log: SavedLog;
+  readonly messages: readonly SavedEntry[];
+  readonly requests: readonly Pick<LogRequest, 'request' | 'type'>[];
+}
+
+export const hasLog = (state: AccountState): boolean => Object.hasOwn(Object(state) as object, 'log');
+
+export const withoutLog = (state: AccountState): AccountState => ({ ...state, messages: [], requests: [] });
+
+/** The log of an account that has not asked its store anything. */
+export const unloadedLog: SavedLog = {
+  needs: unloadedLedger,
+  ledger: stepLedger.initial.value,
+  texts: stepTexts.initial.value,
+  storedUpTo: unloadedLedger.head,
+  page: [],
+  lasting: [],
+  readers: [],
+};
+
+const idOf = ({ session }: Reader): string => (session as SessionRecord).id;
+const positionOf = ({ position }: Entry | Copy): number => position;
+
+export function saveWithLog(account: AccountRecord, { asked, offset, reading, saving }: LogRequests): SavedWithLog {
+  const { needs, ledger, texts, storedUpTo, page, lasting, readers, entries } = account.log as Inbox;
+  const { head, open, aside, had, ofRooms } = needs;
+  const sets = { open: open.ranges, aside: aside.ranges, events: ofRooms.event.ranges, invitations: [] };
+  const inOrder = ([...entries.values()] as LogEntry[]).sort((one, other) => one.position - other.position);
+  return {
+    ...save(account),
+    requests: [...asked].map(([request, type]) => ({ request, type })),
+    messages: inOrder.map((entry) => saveEntry(entry, needs.isOpen(entry.position))),
+    log: {
+      needs: { head, ...sets, had: [...had].map(([name, { ranges }]) => [name, ranges]) },
+      ledger: ledger.value,
+      texts: texts.value,
+      storedUpTo,
+      page: page.ranges,
+      lasting: lasting.ranges,
+      readers: readers.map(saveReader),
+      ...(offset !== undefined && { offset }),
+      ...(reading && { reading }),
+      ...(saving && { saving: { positions: saving.entries.map(positionOf), lasting: saving.lasting } }),
+    },
+  };
+}
+
+function saveEntry(entry: LogEntry, isOpen: boolean): SavedEntry {
+  const { message, position, arrival, senders, address, text, isReceived } = entry;
+  const copies = entry.copies.map(({ reader, stage, reason, repeats, isSpare, isFinal }) => {
+    return { session: idOf(reader), stage, reason, repeats, isSpare, isFinal };
+  });
+  return { message, position, arrival, senders, ...(address && { address }), text, isReceived, isOpen, copies };
+}
+
+function saveReader(reader: Reader): SavedReader {
+  const { state, horizon, since, place, isListening, recent, login, uncounted } = reader;
+  const { sent, lastPage } = reader.session as SessionRecord;
+  return {
+    ...{ session: idOf(reader), state: state.value, horizon, since, place, isListening, recent: recent.ranges },
+    ...(login && { login: login.map(positionOf) }),
+    uncounted: uncounted.map(positionOf),
+    lastPage,
+    sent: sent.map(({ number, copy }) => [number, copy.position]),
+  };
+}
+
+/** Gives an account whose sessions are loaded its log. The next `settle` completes that. */
+export function loadLog(state: SavedWithLog, account: AccountRecord, ports: Ports, requests: LogRequests): void {
+  const { needs, ledger, texts, storedUpTo, page, lasting, readers, offset, reading, saving } = state.log;
+  const log = (account.log = new Inbox(ports, needs));
+  log.ledger = resolve(stepLedger, { value: ledger, context: stepLedger.initial.context });
+  log.texts = resolve(stepTexts, { value: texts, context: stepTexts.initial.context });
+  Object.assign(log, { storedUpTo, page: new RangeSet(page), lasting: new RangeSet(lasting), isChoiceDue: true });
+  const sessionOf = (id: string): SessionRecord => account.sessions.get(id) as SessionRecord;
+  log.readers = readers.map(({ session: id }) => {
+    const session = sessionOf(id);
+    return (session.reader = new Reader(log, session as SessionRecord & LogSession, false));
+  });
+  for (const saved of state.messages) loadEntry(log, saved, (id) => sessionOf(id).reader as Reader);
+  for (const saved of readers) loadReader(sessionOf(saved.session), saved);
+  for (const { request, type } of state.requests) requests.asked.set(request, type);
+  const entries = saving?.positions.flatMap((position) => log.entries.get(position) ?? []) ?? [];
+  Object.assign(requests, { offset, reading, saving: saving && { entries, lasting: saving.lasting } });
+}
+
+function loadEntry(log: Inbox, saved: SavedEntry, readerOf: (session: string) => Reader): void {
+  const { message, position, arrival, senders, address, text, isReceived, isOpen, copies } = saved;
+  const entry = Object.assign(new LogEntry(message, arrival, senders, address), { position, text, isReceived });
+  log.entries.set(position, entry);
+  if (text === 'unsaved') log.unsaved.add(entry);
+  if (isOpen) log.needs.advance(position, { type: 'receipt.withdrawn' });
+  for (const { session, stage, reason, ...flags } of copies)
+    setStage(Object.assign(addCopy(readerOf(session), entry, reason), flags), stage);
+}
+
+function loadReader(session: SessionRecord, saved: SavedReader): void {
+  const [reader, { horizon, since, place, isListening }] = [session.reader as Reader, saved];
+  const copyAt = (position: number): Copy =>
+    reader.inbox.entries.get(position)?.copies.find((copy) => copy.reader === reader) as Copy;
+  Object.assign(reader, { horizon, since, place, isListening, recent: new RangeSet(saved.recent) });
+  reader.state = resolve(stepReader, { value: saved.state, context: stepReader.initial.context });
+  [reader.wasAvailable, reader.hadOptedOut] = [isAvailable(reader.session), session.hasOptedOut];
+  [reader.login, reader.uncounted] = [saved.login?.map(copyAt), saved.uncounted.map(copyAt)];
+  session.lastPage = saved.lastPage;
+  session.sent = saved.sent.map(([number, position]) => ({ number, copy: copyAt(position) }));
+}
