@@ -41,5 +41,7 @@ export type Allowance = keyof typeof allowances;
 export const allowanceNames = Object.keys(allowances) as Allowance[];
 
 /** The allowances that have occurred, as in `3 raced, 1 replaced`. */
-export const listAllowances = (counts: ReadonlyMap<Allowance, number>): string =>
-  allowanceNames.flatMap((name) => (counts.has(name) ? `${counts.get(name)} ${name}` : [])).join(', ') || 'none';
+export const listAllowances = (counts: ReadonlyMap<string, number>): string =>
+  [...new Set([...allowanceNames, ...counts.keys()])]
+    .flatMap((name) => (counts.has(name) ? `${counts.get(name)} ${name}` : []))
+    .join(', ') || 'none';

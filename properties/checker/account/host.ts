@@ -1,10 +1,13 @@
 /** The host of an explored account during one move: it hands events to the step, and carries out the effects in a copy
  *  of the world. Not here: which moves there are (options.ts), what must hold (judge.ts, goodbyes.ts). @module */
+import type { LogAccountEffect } from '../../../machines/account/with-log/api.ts';
 import type { AccountEffect, AccountEvent, AccountStep } from '../../../machines/index.ts';
+import { isLogChosen } from '../../../machines/inbox/option.ts';
+import type { Ranges } from '../../../machines/messages/ranges.ts';
 import { GoodbyeJudge } from './goodbyes.ts';
 import { Judge } from './judge.ts';
 import type { Verdict } from './judge.ts';
-import { followLogin, loseUnconfirmed, noteYetToRead } from './login.ts';
+import { awaitedCountOf, followLogin, loseUnconfirmed, noteYetToRead } from './login.ts';
 import { GARDEN, stepRoom } from './room.ts';
 import type { Answer } from './room.ts';
 import { actions } from './scope.ts';
@@ -19,6 +22,8 @@ import {
   isAvailable,
   isCongested,
   isEligible,
+  isFailure,
+  isInDoubt,
   isLive,
   isOpen,
   isQuiet,
@@ -207,7 +212,7 @@ export class Host {
   acknowledge(session: string, count: number): void {
     const client = this.#client(session);
     const unheard = client.unheard?.length ?? 0;
-    if (count >= unheard) delete client.login;
+    if (count >= awaitedCountOf(client)) delete client.login;
     this.#receive(client, count);
     if (client.socket !== undefined) this.#take({ type: 'socket.confirmed', subject: 'session', session, upTo: count });
     else this.#take({ type: 'messages.received', session, upTo: unheard + count - (client.forgotten ?? 0) });
@@ -254,6 +259,7 @@ export class Host {
   expire(timer: string): void {
     const { world } = this;
     world.timers = world.timers.filter((each) => each !== timer);
+    if (isFailure(timer)) world.failures += 1;
     for (const client of world.clients) if (timer === `resumptionTimeout ${client.session}`) this.#endSession(client);
     for (const client of world.clients) if (timer === `loginTimeout ${client.session}`) delete client.login;
     this.#take({ type: 'timer.expired', timer });
@@ -319,6 +325,8 @@ export class Host {
     const event = told as AccountEvent<number>;
     const [{ world }, { hasSockets = false }] = [this, this.#scope];
     loseUnconfirmed(world);
+    for (const client of isLogChosen() ? world.clients.filter(isInDoubt) : [])
+      client.doubted = client.written.slice(0, client.received);
     for (const client of world.clients.filter(isEligible)) {
       client.eligibleUpTo = world.accepted;
       if (isAvailable(client)) client.availableUpTo = world.accepted;
@@ -331,11 +339,13 @@ export class Host {
       world.withdrawnUpTo = Math.max(world.withdrawnUpTo, client.eligibleUpTo);
       if (this.#scope.messages.some(({ to }) => to !== undefined)) client.optedOutUpTo = world.accepted;
     }
+    this.judge.noteUnattended();
     const { effects, ignored, isIdle } = this.#step(event);
     for (const effect of effects) {
       this.#perform(effect, event, unstored);
       if ('session' in effect) this.#performPresence(this.#client(effect.session), effect, event, answer);
     }
+    this.judge.noteUnattended();
     for (const effect of effects) if (effect.type === 'closeRoute') this.judge.closed(effect.session);
     if ('request' in event) this.#verdict('T12 sound steps', !ignored);
     if (!world.clients.some(isLive) && isQuiet(world)) this.#verdict('T3 nothing lost', isIdle);
@@ -353,7 +363,7 @@ export class Host {
       world.room = stepRoom(world.room, client, type === 'routePresence' && event.type === 'directed.available');
   }
 
-  #perform(effect: AccountEffect<number>, event: AccountEvent<number>, unstored: number | undefined): void {
+  #perform(effect: LogAccountEffect<number>, event: AccountEvent<number>, unstored: number | undefined): void {
     const { world, judge, shown } = this;
     if ('request' in effect) {
       shown.push(`the store is asked to ${wordsOfRequest(effect)}`);
@@ -372,7 +382,8 @@ export class Host {
       client.priority = priority;
     } else if (effect.type === 'return' || effect.type === 'drop') {
       shown.push(`m${effect.message} is ${effect.type === 'drop' ? 'dropped' : 'returned'}`);
-      if (effect.message !== unstored) judge.withhold(effect.message, effect.type, event);
+      const isRefused = effect.message === unstored || (isLogChosen() && event.type === 'store.failed');
+      if (!isRefused) judge.withhold(effect.message, effect.type, event);
       else this.#verdict('T1.a reach', 'store-failed');
       world.refused = union(world.refused, [effect.message]);
     } else if (effect.type === 'reportOverflow') {
@@ -418,10 +429,19 @@ export function wordsOfRequest(effect: StoreRequest<number>): string {
   if (effect.type === 'load') return `read from row ${effect.after + 1}`;
   if (effect.type === 'store')
     return `keep m${effect.message}${effect.had ? ` as had by ${effect.had.join(' and ')}` : ''}`;
-  const rows = effect.ranges
-    .map(({ after, upTo: last }) => (after + 1 === last ? `row ${last}` : `rows ${after + 1} to ${last}`))
-    .join(' and ');
-  return effect.type === 'delete'
-    ? `delete ${rows || 'no row'}`
-    : `mark ${rows || 'no row'} as had by ${effect.resource}`;
+  if (effect.type === 'loadLedger') return 'load the ledger';
+  if (effect.type === 'readTexts') return `read ${wordsOfRows(effect.positions)}`;
+  if (effect.type === 'saveLedger') {
+    const { ledger, texts } = effect;
+    const had = ledger.had.map(([name, ranges]) => `, ${wordsOfRows(ranges)} as had by ${name}`);
+    const kept = texts.map(({ message, sequence }) => `, m${message} in row ${sequence}`);
+    return `save ${wordsOfRows(ledger.open)} as open${[...had, ...kept].join('')}`;
+  }
+  const rows = wordsOfRows(effect.ranges);
+  return effect.type === 'delete' ? `delete ${rows}` : `mark ${rows} as had by ${effect.resource}`;
 }
+
+const wordsOfRows = (ranges: Ranges): string =>
+  ranges
+    .map(({ after, upTo: last }) => (after + 1 === last ? `row ${last}` : `rows ${after + 1} to ${last}`))
+    .join(' and ') || 'no row';

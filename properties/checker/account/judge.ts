@@ -1,8 +1,9 @@
 /** What must hold of an account, judged by what its clients read and its store holds. It shares no code with the rules
  *  of delivery. Spec: RFC 6120 §10.1, RFC 6121 §8.5, XEP-0198 §4, DESIGN D10, D17, D19, D20. @module */
+import { isLogChosen } from '../../../machines/inbox/option.ts';
 import type { Allowance } from '../../support/allowances.ts';
 import { ORDER_STATEMENT, reasonToBeLate } from '../../support/lateness.ts';
-import type { Lateness, LatenessReason } from '../../support/lateness.ts';
+import type { Lateness } from '../../support/lateness.ts';
 import type { goodbyeStatements } from './goodbyes.ts';
 import type { AccountScope, Message } from './scope.ts';
 import type { ServerEvent } from './server-step.ts';
@@ -67,8 +68,21 @@ export const socketlessStatements = {
 export type Statement =
   keyof typeof commonStatements | keyof typeof socketlessStatements | keyof typeof goodbyeStatements;
 
+/** What is allowed beyond that where the inbox is a log (DESIGN D33). */
+export type LogAllowance =
+  /** A message that is never stored ends at its first receipt, also if that was a login's which has failed. */
+  | 'ended-at-receipt'
+  /** Such a message also ends when no session is eligible. */
+  | 'ended-unattended'
+  /** A message is late, since it was queued for another session and only the later one was for this. */
+  | 'queued-for-another'
+  /** A message is repeated for another resourcepart, since a login that had it too has lost its line. */
+  | 'shared'
+  /** The store deletes a message whose receipt has just been taken back. The next save has the text again. */
+  | 'crash';
+
 /** Told whenever the premise of a statement occurs: whether it holds, or why it need not. */
-export type Verdict = (statement: Statement, holds: boolean | Allowance) => void;
+export type Verdict = (statement: Statement, holds: boolean | Allowance | LogAllowance) => void;
 
 const isStorable = ({ type, isChatState = false, isReturned = false }: Message): boolean =>
   isReturned || (!isChatState && (type === 'chat' || type === 'normal'));
@@ -124,6 +138,36 @@ export class Judge {
         client.unstoredForUser = [...client.unstoredForUser, number];
   }
 
+  /** The sessions may have changed. */
+  noteUnattended(): void {
+    const world = this.#world;
+    if (!isLogChosen()) return;
+    const isNamed = (number: number): boolean =>
+      world.clients.some((client) => isLive(client) && client.resource === this.#message(number).to);
+    const owed = world.clients.some(isEligible) ? [] : upTo(world.accepted).filter((each) => this.isOwed(each));
+    world.unattended = union(world.unattended, owed);
+    world.stored = union(
+      world.stored,
+      world.unattended.filter((each) => !isNamed(each)),
+    );
+  }
+
+  /** A log also saves the messages that sessions hold, and such a row excuses nothing. */
+  #isStored(number: number): boolean {
+    const { store, stored } = this.#world;
+    const row = store.rows.find(({ message }) => message === number);
+    return row !== undefined && (!isLogChosen() || row.had !== undefined || stored.includes(number));
+  }
+
+  /** Why a log has ended a message that is never stored, although no client has it. */
+  #endOf(number: number): LogAllowance | false {
+    const { clients, unattended } = this.#world;
+    if (!isLogChosen() || isStorable(this.#message(number))) return false;
+    const wasConfirmed = (client: Client): boolean =>
+      client.unheard?.includes(number) === true || (isInDoubt(client) && hasReceived(client, number));
+    return clients.some(wasConfirmed) ? 'ended-at-receipt' : unattended.includes(number) && 'ended-unattended';
+  }
+
   /** A message is about to be written. */
   write(client: Client, number: number, isDelayed: boolean): void {
     const { clients, failures, isOrderly } = this.#world;
@@ -139,11 +183,20 @@ export class Judge {
     this.#notePassed(client, number);
     if (failures > 0) return this.#verdict('T3 receipts last', 'store-failed');
     if (client.settled.length > 0)
-      this.#verdict('T3 receipts last', !client.settled.includes(number) || requeued || this.#isLeft(client, number));
+      this.#verdict(
+        'T3 receipts last',
+        !client.settled.includes(number) || requeued || this.#whyRepeated(client, number),
+      );
     const names = new Set(clients.map(({ resource }) => resource)).size;
     const before = clients.flatMap(({ written }) => written);
     if (isOrderly && (names === 1 || names === clients.length) && before.length > client.written.length)
       this.#verdict('T1.f once without presence', !before.includes(number) || requeued);
+  }
+
+  #whyRepeated(client: Client, number: number): Allowance | LogAllowance | false {
+    if (!isLogChosen()) return this.#isLeft(client, number);
+    const hasHad = this.#receiversOf(number).some(({ resource }) => resource === client.resource);
+    return !hasHad && this.#world.clients.some(({ doubted }) => doubted?.includes(number)) && 'shared';
   }
 
   /** An early message is set aside before its client hears it. Only that client's next read finds the row to delete. */
@@ -154,7 +207,7 @@ export class Judge {
   }
 
   /** A failed login excuses a message afterwards. All other reasons must have held when it was passed. */
-  #reasonToBeLate(client: Client, number: number, isDelayed: boolean): LatenessReason | undefined {
+  #reasonToBeLate(client: Client, number: number, isDelayed: boolean): Client['passed'][number][1] | undefined {
     const [, reason] = client.passed.find(([each]) => each === number) ?? [];
     const followsFailedLogin = isRequeued(this.#world, number);
     return (isDelayed && reason) || reasonToBeLate({ ...NO_REASON, isDelayed, followsFailedLogin });
@@ -167,7 +220,9 @@ export class Judge {
     passed.delete(number);
     for (const earlier of upTo(number - 1)) {
       if (client.written.includes(earlier) || !shareOrder(message, this.#message(earlier))) continue;
-      const [before, reason] = [passed.get(earlier), reasonToBeLate(this.#latenessOf(earlier, number, client))];
+      const [before, facts] = [passed.get(earlier), this.#latenessOf(earlier, number, client)];
+      const reason =
+        reasonToBeLate(facts) ?? (this.#isQueuedForAnother(earlier, client, facts) && 'queued-for-another');
       // What a client has passed over stays behind all that was decided for it before its presence (DESIGN D19).
       if (before !== 'passed-over') passed.set(earlier, before === null || !reason ? null : (before ?? reason));
     }
@@ -179,12 +234,22 @@ export class Judge {
     this.#world.bypassed = union(this.#world.bypassed, upTo(number - 1).filter(awaitsNamed));
   }
 
+  /** In a log no message waits for the write of an earlier one to another session. All else is as if that had it. */
+  #isQueuedForAnother(number: number, client: Client, facts: Lateness): boolean {
+    const message = this.#message(number);
+    if (!isLogChosen() || message.to === client.resource || (isAvailable(client) && this.#isStored(number)))
+      return false;
+    const rankOf = ({ priority }: Client): number => priority ?? -0.5;
+    const isPreferred = (other: Client): boolean => canTake(other, message) && rankOf(other) > rankOf(client);
+    return this.#world.clients.some(isPreferred) && reasonToBeLate({ ...facts, wasWithAnother: true }) !== undefined;
+  }
+
   /** What is known of a message at the moment at which a later one passes it on its way to a client. */
   #latenessOf(number: number, laterNumber: number, client: Client): Lateness {
-    const { clients, failures, bypassed, store, withdrawnUpTo } = this.#world;
+    const { clients, failures, bypassed, withdrawnUpTo } = this.#world;
     const [earlier, later] = [this.#message(number), this.#message(laterNumber)];
     const others = clients.filter((other) => other !== client);
-    const isInStore = isAvailable(client) && store.rows.some(({ message }) => message === number);
+    const isInStore = isAvailable(client) && this.#isStored(number);
     // A message of a login is set aside at its first write, also if its client hears only the second (DESIGN D22).
     const isReceived = others.some((other) => hasReceived(other, number) || other.unheard?.includes(number) === true);
     // A client that has opted out gets messages for a full JID before the stored ones. Those of other sessions that
@@ -244,7 +309,10 @@ export class Judge {
     const isRequeuedFromStore = !present.some(isEligible) && isRequeued(this.#world, number) && 'requeued';
     // A restart repeats the requests that the store has not answered.
     const isRepeated = how === 'store' && cause.type === 'server.restarted' && 'store-failed';
-    this.#verdict('T1.a reach', takers.length === 0 || allowance || isRepeated || isRequeuedFromStore);
+    this.#verdict(
+      'T1.a reach',
+      takers.length === 0 || allowance || isRepeated || isRequeuedFromStore || this.#endOf(number),
+    );
     if (isStorable(message) && (how === 'drop' || isForUser(message)))
       this.#verdict('T3 nothing lost', how === 'store');
   }
@@ -268,15 +336,24 @@ export class Judge {
   /** The store has carried out a request. */
   storeChanged(before: World['store']): void {
     const { rows } = this.#world.store;
-    // A message that a login has requeued is in the inbox again, or has a second row.
+    // A message that a login has requeued is in the inbox again, or has a second row. A log may have saved one that it
+    // returns later.
     for (const { message } of before.rows.filter((each) => !rows.some((row) => row.message === each.message)))
-      this.#verdict('T3 true receipts', this.#isUsedUp(message) || (isRequeued(this.#world, message) && 'requeued'));
+      if (!isLogChosen() || !this.#world.refused.includes(message))
+        this.#verdict('T3 true receipts', this.#isUsedUp(message) || this.#whyDeleted(message));
     for (const { message, had } of rows) {
       if (had === undefined) continue;
       const deaf = this.#world.clients.filter(({ unheard }) => unheard?.includes(message));
       const names = [...this.#receiversOf(message), ...deaf].map(({ resource }) => resource);
       this.#verdict('T3 true receipts', had.length > 0 && had.every((name) => names.includes(name)));
     }
+  }
+
+  #whyDeleted(number: number): Allowance | LogAllowance | false {
+    if (isRequeued(this.#world, number)) return 'requeued';
+    const hasMissed = ({ resource, unheard }: Client): boolean =>
+      resource === this.#message(number).to && unheard?.includes(number) === true;
+    return isLogChosen() && this.#world.clients.some(hasMissed) && 'crash';
   }
 
   /** Nothing more happens unless a client or a sender acts, or a detached session expires. */
@@ -288,12 +365,14 @@ export class Judge {
     for (const number of upTo(accepted).filter((each) => !refused.includes(each))) {
       const message = this.#message(number);
       const isReceived = !this.#receiversOf(number).every(isInDoubt);
-      const isStored = store.rows.some((row) => row.message === number);
-      if (!clients.some(isLive)) this.#verdict('T3 nothing lost', isReceived || isStored);
+      const [hasRow, isStored] = [store.rows.some((row) => row.message === number), this.#isStored(number)];
+      const hasEnded = this.#endOf(number) === 'ended-at-receipt' && 'ended-at-receipt';
+      if (!clients.some(isLive)) this.#verdict('T3 nothing lost', isReceived || hasRow || hasEnded);
       const awaitsNamed = detached.some(({ resource }) => resource === message.to) && 'named-session';
       const takers = open.filter((client) => (isStored ? isEligible(client) : canTake(client, message)));
       const areLate = takers.every((client) => this.#cameTooLate(client, number)) && 'later-login';
-      if (takers.length > 0) this.#verdict('T1.e no wait for presence', isReceived || awaitsNamed || areLate);
+      if (takers.length > 0)
+        this.#verdict('T1.e no wait for presence', isReceived || awaitsNamed || areLate || this.#endOf(number));
       else if (!isReceived) this.#verdict('T1.e no wait for presence', awaitsNamed || absenceOf(clients));
       if (isReceived && isStorable(message) && open.some(isAvailable))
         this.#verdict('T3 kept for presence', this.#isUsedUp(number) || awaitsNamed);
@@ -314,7 +393,7 @@ export class Judge {
   }
 
   #goesOn({ resource, settled }: Client): void {
-    const { rows } = this.#world.store;
+    const rows = this.#world.store.rows.filter(({ message }) => this.#isStored(message));
     const hasHad = ({ message }: (typeof rows)[number]): boolean =>
       this.#receiversOf(message).some((client) => client.resource === resource);
     // A failed login leaves its row behind. If the named client has received the message since, nobody is owed it.

@@ -1,25 +1,29 @@
 /** What an explored client has heard of the messages that were written during its login. Spec: DESIGN D22. @module */
+import { isLogChosen } from '../../../machines/inbox/option.ts';
 import type { ServerEvent } from './server-step.ts';
 import { isLive } from './world.ts';
 import type { Client, World } from './world.ts';
 
 /** A client whose login is under way is about to cause an event. */
 export function followLogin(client: Client, type: ServerEvent['type']): void {
-  const { login, written, unheard = [] } = client;
+  const [{ login, written }, awaited] = [client, awaitedCountOf(client)];
   if (login === 'unconfirmed') {
     // The id of the session came behind the early messages, unless these were written again behind it.
-    if (type === 'session.resumed' && client.received >= unheard.length) delete client.login;
+    if (type === 'session.resumed' && client.received >= awaited) delete client.login;
     if (type === 'close.received') Object.assign(client, { login: undefined, received: rewrittenOf(client) });
   } else if (type === 'session.requested' || type === 'element.received') {
     if (type === 'session.requested' && login === 'silent') loseWritten(client);
     client.login = 'speaking';
-  } else if (type.endsWith('.enabled') && written.length + unheard.length > 0) client.login = 'unconfirmed';
+  } else if (type.endsWith('.enabled') && written.length + awaited > 0) client.login = 'unconfirmed';
   else if (type.endsWith('.enabled') || type.endsWith('.available')) delete client.login;
 }
 
 /** The closing tag is a receipt of what was written again. */
-const rewrittenOf = ({ received, written, unheard = [] }: Client): number =>
-  Math.max(received, Math.min(unheard.length, written.length));
+const rewrittenOf = (client: Client): number =>
+  Math.max(client.received, Math.min(awaitedCountOf(client), client.written.length));
+
+/** How many messages a client must acknowledge to end its login. A log writes the unheard ones again like any other. */
+export const awaitedCountOf = ({ unheard = [] }: Client): number => (isLogChosen() ? 0 : unheard.length);
 
 /** The line of a session that ends before its first acknowledgement has lost all that was written to it. */
 export function loseUnconfirmed({ clients }: World): void {

@@ -5,7 +5,8 @@ import type { Host } from './host.ts';
 import { hasCapacity, settledCountOf } from './open.ts';
 import { actions, wordsOfMessage } from './scope.ts';
 import type { AccountScope, Action, Login, OpenBounds } from './scope.ts';
-import { canAnswer, isCongested, isLive, isOpen, isQuiet } from './world.ts';
+import { mayFailForNow } from './store.ts';
+import { canAnswer, isCongested, isFailure, isLive, isOpen, isQuiet } from './world.ts';
 import type { Client, World } from './world.ts';
 
 export type Option = readonly [label: string, play: (host: Host) => void];
@@ -21,7 +22,7 @@ export function* optionsOf(scope: AccountScope, world: World, account: AccountSt
     yield [`the store answers: ${wordsOfRequest(request)}`, (host) => host.answer()];
     if (failures < (scope.failures ?? 0))
       yield [`the store fails to ${wordsOfRequest(request)}`, (host) => host.fail()];
-    if (failures < (scope.failures ?? 0) && request.type === 'store' && scope.retries === true)
+    if (failures < (scope.failures ?? 0) && mayFailForNow(request) && scope.retries === true)
       yield [`the store fails for now to ${wordsOfRequest(request)}`, (host) => host.fail(true)];
   }
   if (answer !== undefined) {
@@ -30,7 +31,8 @@ export function* optionsOf(scope: AccountScope, world: World, account: AccountSt
   }
   // A room that works may miss a route's deadline, but not the wait that follows it (THEOREMS A4).
   for (const timer of timers.filter((each) => answer === undefined || !each.startsWith('formerTimeout')))
-    yield [`the timer "${timer}" expires`, (host) => host.expire(timer)];
+    if (!isFailure(timer) || failures < (scope.failures ?? 0))
+      yield [`the timer "${timer}" expires`, (host) => host.expire(timer)];
   for (const { session } of scope.keepsAsking ? clients.filter(isOpen) : [])
     if (timers.includes(`offlineWait ${session}`))
       yield [`${session} keeps sending requests`, (host) => host.keepAsking(session)];

@@ -8,6 +8,7 @@ import { settledCountOf } from './open.ts';
 import { ROW_DISTANCE, countUpTo, renumberAccount } from './renumber-account.ts';
 import type { Names } from './renumber-account.ts';
 import type { AccountScope } from './scope.ts';
+import { isOfLog } from './store.ts';
 import { isLive, newClient, union } from './world.ts';
 import type { Client, PendingRequest, World } from './world.ts';
 
@@ -120,6 +121,7 @@ function merged(gone: readonly Client[]): Client[] {
 function requestOf(request: PendingRequest, { rows, message }: Names): PendingRequest {
   if (request.type === 'store') return { ...request, message: message(request.message) };
   if (request.type === 'load') return { ...request, after: countUpTo(rows, request.after) * ROW_DISTANCE };
+  if (isOfLog(request)) throw new Error('The positions of a log are not renumbered.');
   const given = request.ranges;
   const ranges = rows.flatMap((row, index) => {
     const sequence = (index + 1) * ROW_DISTANCE;

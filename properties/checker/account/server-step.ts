@@ -11,8 +11,10 @@ import type {
 import { AccountDraft } from '../../../machines/account/draft.ts';
 import type { ObserverOf } from '../../../machines/account/host.ts';
 import type { MessageCopy, SessionRecord } from '../../../machines/account/records.ts';
-import { save } from '../../../machines/account/saved.ts';
 import { initialAccount } from '../../../machines/account/step.ts';
+import type { LogAccountEvent } from '../../../machines/account/with-log/api.ts';
+import { LogDraft } from '../../../machines/account/with-log/draft.ts';
+import { hasLog } from '../../../machines/account/with-log/saved.ts';
 import type { Entry, Removal } from '../../../machines/messages/host.ts';
 import { SocketQueue } from '../../../machines/messages/sessions/socket-queue.ts';
 import { entryAt, loadServerPart, saveServerPart } from './server-part.ts';
@@ -59,19 +61,12 @@ export class ServerDraft extends AccountDraft {
     return this.finish() as AccountEffect<number>[];
   }
 
-  /** Advances the account by one event, and by the turns that it leaves due. */
-  stepWithTurns(event: ServerEvent): readonly AccountEffect<number>[] | undefined {
-    const effects = this.step(event);
-    if (!this.inboxes.due.has(this.account)) return effects;
-    return [...(effects ?? []), ...(this.step({ type: 'turn.due', subject: 'account' }) ?? [])];
-  }
-
   override mayWait({ position }: Entry): boolean {
     return !this.#urgent.includes(position);
   }
 
   override openSocket(session: SessionRecord): SocketQueue | undefined {
-    return session.acknowledges ? undefined : (session.socket ??= new SocketQueue(session.id, true, this));
+    return socketOf(this, session);
   }
 
   override write(session: SessionRecord, copy: MessageCopy): void {
@@ -98,22 +93,69 @@ export class ServerDraft extends AccountDraft {
   }
 }
 
+/** The same where the inbox is a log. A socket has one parcel for each copy that its session was sent. */
+class ServerLogDraft extends LogDraft {
+  constructor(state: ServerState) {
+    super(state);
+    if (state.server !== undefined) loadServerPart(this, state.server);
+  }
+
+  override step(event: LogAccountEvent | OwnEvent): readonly AccountEffect[] | undefined {
+    if (!('subject' in event)) return super.step(event);
+    const session = event.subject === 'session' ? this.account.sessions.get(event.session) : undefined;
+    this.derive();
+    if (event.subject === 'account') noteAccount(this, this.account, event);
+    else if (event.subject === 'session' && session !== undefined) {
+      this.steps.run(this.account, event, () => {
+        noteSession(this, session, event);
+        const settled = session.sent.splice(0, session.sent.length - (session.socket?.parcels.length ?? 0));
+        if (event.type === 'socket.confirmed') for (const { copy } of settled) this.receive(copy, 'copy.confirmed');
+      });
+      this.note({ type: 'log.unblocked' });
+    }
+    return this.finish();
+  }
+
+  override openSocket(session: SessionRecord): SocketQueue | undefined {
+    return socketOf(this, session);
+  }
+
+  protected override awaitsReceipt(session: SessionRecord): boolean {
+    this.openSocket(session)?.push({ receipt: undefined });
+    return true;
+  }
+}
+
+const socketOf = (draft: AccountDraft, session: SessionRecord): SocketQueue | undefined =>
+  session.acknowledges ? undefined : (session.socket ??= new SocketQueue(session.id, true, draft));
+
+export const serverDraftOf = (state: ServerState): AccountDraft =>
+  new (hasLog(state) ? ServerLogDraft : ServerDraft)(state);
+
+/** Advances such a draft by one event, and by the turns that it leaves due. */
+export function stepWithTurns(draft: AccountDraft, event: ServerEvent): readonly AccountEffect<number>[] | undefined {
+  const step = (each: ServerEvent) => (draft as ServerDraft).step(each as AccountEvent);
+  const effects = step(event);
+  if (!draft.inboxes.due.has(draft.account)) return effects;
+  return [...(effects ?? []), ...(step({ type: 'turn.due', subject: 'account' }) ?? [])];
+}
+
 /** Has all fields of later states, as the explorer needs. */
 export const initialServerAccount: typeof initialAccount = (settings) => ({
   ...initialAccount<never>(settings),
   server: undefined,
 });
 
-/** The pure form of {@link ServerDraft.stepWithTurns}. */
+/** The pure form of {@link stepWithTurns}. */
 export function stepServerAccount(
   before: ServerState,
   event: ServerEvent,
   observerOf?: ObserverOf,
 ): AccountStep<number> {
-  const draft = new ServerDraft(before);
+  const draft = serverDraftOf(before);
   draft.observerOf = observerOf;
   const { account } = draft;
-  const effects = draft.stepWithTurns(event);
-  const state = { ...save(account), server: saveServerPart(draft, account, account.sessions) } as ServerState;
+  const effects = stepWithTurns(draft, event);
+  const state = { ...draft.toState(), server: saveServerPart(draft, account, account.sessions) } as ServerState;
   return { state, effects: effects ?? [], ignored: !effects, isIdle: draft.isIdle };
 }

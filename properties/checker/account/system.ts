@@ -8,7 +8,7 @@ import { Numbering } from '../numbering.ts';
 import { resetCounters } from './counters.ts';
 import { Host } from './host.ts';
 import type { Step } from './host.ts';
-import type { Statement, Verdict } from './judge.ts';
+import type { LogAllowance, Statement, Verdict } from './judge.ts';
 import { MoveRecord } from './move-record.ts';
 import { optionsOf } from './options.ts';
 import type { Option } from './options.ts';
@@ -53,7 +53,7 @@ export class AccountSystem implements System {
   /** How often the premise of each statement has occurred. */
   readonly witnesses = new Map<string, number>();
   /** How often the judge has demanded less. */
-  readonly allowances = new Map<Allowance, number>();
+  readonly allowances = new Map<Allowance | LogAllowance, number>();
   readonly #scope: AccountScope;
   readonly #kind: HostKind;
   readonly #step: typeof stepAccount;

@@ -25,6 +25,8 @@ export interface Client {
   /** Those of them that it has received after all while it was available, unless it has been available at rest since,
    *  or an available client has received them in the usual way. */
   yetToRead?: readonly number[];
+  /** Where the inbox is a log: what it had received when its line was lost before its first acknowledgement. */
+  doubted?: readonly number[];
   /** How many of `written` it has received. */
   received: number;
   /** How many of these the account no longer counts, since it was renumbered. */
@@ -42,7 +44,7 @@ export interface Client {
   /** Those that are never stored, and were for the user while it was eligible, as it has been since. */
   unstoredForUser: readonly number[];
   /** The messages that a later one has passed on its way here, each with its reason to be late, if it has one. */
-  passed: readonly (readonly [message: number, reason: LatenessReason | null])[];
+  passed: readonly (readonly [message: number, reason: LatenessReason | 'queued-for-another' | null])[];
   /** Those whose receipt, by a session that had ended before this one began, counts for this one too. */
   settled: readonly number[];
   hasRoute: boolean;
@@ -94,6 +96,10 @@ export interface World {
   /** Those that have lost their place for all sessions: a later one was stored while a session had them, or went to
    *  another while they awaited the one that they name. */
   bypassed: readonly number[];
+  /** Where the inbox is a log: those that were owed while no session was eligible. */
+  unattended: readonly number[];
+  /** Those of them that have named no session at some time since, and so have waited for their user. */
+  stored: readonly number[];
   /** The newest message that a session could take before it opted out. */
   withdrawnUpTo: number;
   store: Store<number>;
@@ -114,6 +120,8 @@ export const initialWorld: Readonly<World> = {
   refused: [],
   taken: [],
   bypassed: [],
+  unattended: [],
+  stored: [],
   withdrawnUpTo: 0,
   store: { rows: [], lastSequence: 0 },
   requests: [],
@@ -157,6 +165,9 @@ export const isRequeued = ({ clients }: World, message: number): boolean =>
 
 /** A timer of seconds, unlike the minutes for which a session awaits its client. */
 export const isShort = (timer: string): boolean => !timer.startsWith('resumptionTimeout');
+
+/** A read that the store has not answered in time counts as failed (DESIGN D28). */
+export const isFailure = (timer: string): boolean => timer.startsWith('readTimeout');
 
 /** Store and room have answered, the clients have acknowledged, no socket is full or lingers,
  *  and every short wait is over. */

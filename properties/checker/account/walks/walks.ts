@@ -4,7 +4,7 @@ import { initialAccount, stepAccount } from '../../../../machines/index.ts';
 import { Random } from '../../../random/world/random.ts';
 import type { Allowance } from '../../../support/allowances.ts';
 import { shrink } from '../../../support/shrink.ts';
-import type { Statement } from '../judge.ts';
+import type { LogAllowance, Statement } from '../judge.ts';
 import { drawWalk } from './draw.ts';
 import { historyShape } from './history.ts';
 import type { History } from './history.ts';
@@ -24,14 +24,14 @@ export interface Walks {
   /** How often the premise of each statement has occurred. */
   readonly witnesses: ReadonlyMap<Statement, number>;
   /** How often a judge has demanded less. */
-  readonly allowances: ReadonlyMap<Allowance, number>;
+  readonly allowances: ReadonlyMap<Allowance | LogAllowance, number>;
 }
 
 /** Plays the walks of consecutive seeds. Those of even seeds change their account in place. */
 export function playWalks(firstSeed: number, count: number, functions = realFunctions): Walks {
   const failures: WalkFailure[] = [];
-  const [witnesses, allowances] = [new Map<Statement, number>(), new Map<Allowance, number>()];
-  const onVerdict = (statement: Statement, verdict: true | Allowance): void => {
+  const [witnesses, allowances] = [new Map<Statement, number>(), new Map<Allowance | LogAllowance, number>()];
+  const onVerdict = (statement: Statement, verdict: true | Allowance | LogAllowance): void => {
     if (verdict === true) witnesses.set(statement, (witnesses.get(statement) ?? 0) + 1);
     else allowances.set(verdict, (allowances.get(verdict) ?? 0) + 1);
   };
