@@ -67,7 +67,7 @@ export function takeSaved(inbox: Inbox, { entries, lasting }: Save, isDone: bool
     return;
   }
   // What can be neither stored nor delivered goes back, while its sender can still read that.
-  for (const entry of readers.length === 0 ? unsaved : []) {
+  for (const entry of readers.length === 0 ? [...unsaved].sort((a, b) => a.position - b.position) : []) {
     if (needs.advance(entry.position, { type: 'sessions.gone' })) inbox.ports.returnToSender(entry);
     toCollect.push(entry);
   }
