@@ -1,6 +1,6 @@
 /** An embedder's account, changed in place: turns the events of `stepAccount` into the steps that the core runs too.
  *  Not here: those steps (advance.ts), the effects (host.ts). @module */
-import { sendersOf } from '../messages/entry.ts';
+import { sendersOf } from '../inbox/senders.ts';
 import type { Arrival } from '../messages/entry.ts';
 import { STORE_RETRY_MS } from '../resource/clock.ts';
 import { messageTypeOf } from '../resource/recipients.ts';

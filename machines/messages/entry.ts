@@ -93,14 +93,6 @@ export type InboxStep = Step<typeof stepInbox.machine>;
 
 const NONE: readonly never[] = [];
 
-/** The keys under which a message stays in order. Usually that is its sender. A groupchat message also has its room,
- *  since all occupants must read one order (XEP-0045 §7.4). Errors have a separate key, so that they don't wait behind
- *  a message for another client's full socket. */
-export function sendersOf({ from = '', type }: { readonly from?: string; readonly type?: string }): readonly string[] {
-  if (type === 'error') return [`error ${from}`];
-  return type === 'groupchat' && from.includes('/') ? [from, from.slice(0, from.indexOf('/'))] : [from];
-}
-
 /** Whether a session's receipt deletes a stored message. A negative priority doesn't count as available here, so that
  *  the message remains for a client that wants it (decision 0022). */
 export const isAvailableForStored = (session: Recipient): boolean => session.isAvailable && !session.hasOptedOut;

@@ -1,5 +1,5 @@
 /** An accepted message, with what the host must know until a client or the stored messages have it. @module */
-import { sendersOf } from '../../machines/messages/entry.ts';
+import { sendersOf } from '../../machines/inbox/senders.ts';
 import { keyOf, orderOf } from './journal.ts';
 import type { SavedMessage } from './journal.ts';
 

@@ -8,7 +8,7 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { lockoutSince } from '../accounts/lockout.ts';
 import type { Lockout } from '../accounts/lockout.ts';
-import { loadLog } from '../inbox/loading.ts';
+import { loadLog } from '../messages/log/loading.ts';
 import { invariant } from '../support/invariant.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { askNode } from '../kernel/home.ts';

@@ -1,6 +1,8 @@
 /** All that the core may do to an inbox, other than by an event (machines/account/advance.ts): add to it, and ask it.
  *  Nothing here advances a machine. Spec: decision 0043. Not here: how it is done (host/inboxes.ts). @module */
 import type { Element } from 'ltx';
+import type { LoadedLedger } from '../../../machines/inbox/needs.ts';
+import type { Inbox } from '../../../machines/inbox/state.ts';
 import type { Schedule } from '../../../machines/messages/host.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
@@ -26,10 +28,11 @@ export interface Inboxes extends Schedule {
   readonly sockets: Map<StreamId, Resource>;
   /** How many messages the store was asked to keep for users who are away. */
   kept: number;
-  /** A login loads its account's inbox as a log (../inbox/). */
+  /** A login loads its account's inbox as a log (../messages/log/). */
   readonly keepsLogs: boolean;
 
   createAccount(jid: BareJid): Account;
+  createLog?(account: Account, ledger: LoadedLedger): Inbox;
   /** A session that has read nothing of its account's inbox. */
   createResource(account: Account, resourcepart: string, stream: Stream, generation: number): Resource;
 

@@ -4,7 +4,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { isUnsent } from '../../../machines/inbox/copies.ts';
 import type { Inbox } from '../../../machines/inbox/state.ts';
-import { MessageEntry, ParcelEntry, sessionOf } from '../inbox/entry.ts';
+import { MessageEntry, ParcelEntry, sessionOf } from '../messages/log/entry.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { MessageName } from '../kernel/observer.ts';
 import type { ShardRequest } from '../kernel/shard-request.ts';

@@ -5,7 +5,7 @@ import type { Ranges } from '../../../../../machines/messages/ranges.ts';
 import { pageLengthOf } from '../../../config/config.ts';
 import { asideOfFetched, hadByName, hasHad, noteShown, owedTo } from '../../../host/fetching.ts';
 import type { Filter } from '../../../host/fetching.ts';
-import { readVisible, removeVisible } from '../../../inbox/fetching.ts';
+import { readVisible, removeVisible } from '../../../messages/log/fetching.ts';
 import type { Kernel } from '../../../kernel/kernel.ts';
 import { isExpired } from '../../../messages/stored.ts';
 import { admits } from '../../../privacy/filter.ts';

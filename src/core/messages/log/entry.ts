@@ -1,14 +1,14 @@
 /** The entries of an account's log as the core has them: with their texts. Spec: DESIGN D33. Not here: the rules
  *  (machines/inbox). @module */
 import type { Element } from 'ltx';
-import { Entry } from '../../../machines/inbox/state.ts';
-import type { Copy, Traits } from '../../../machines/inbox/state.ts';
-import type { Jid } from '../stanzas/jid.ts';
-import { kinds } from '../stanzas/kind.ts';
-import type { StanzaKind } from '../stanzas/kind.ts';
-import type { EventOrigin } from '../state/entry.ts';
-import type { About, InboxMessage, Parcel, Receipt } from '../state/parcel.ts';
-import type { Resource } from '../state/resources.ts';
+import { Entry } from '../../../../machines/inbox/state.ts';
+import type { Copy, Traits } from '../../../../machines/inbox/state.ts';
+import type { Jid } from '../../stanzas/jid.ts';
+import { kinds } from '../../stanzas/kind.ts';
+import type { StanzaKind } from '../../stanzas/kind.ts';
+import type { EventOrigin } from '../../state/entry.ts';
+import type { About, InboxMessage, Parcel, Receipt } from '../../state/parcel.ts';
+import type { Resource } from '../../state/resources.ts';
 
 export class MessageEntry extends Entry implements InboxMessage {
   readonly to: Jid;

@@ -1,23 +1,23 @@
 /** Carries out a log's requests to the store. Spec: XEP-0160, XEP-0191 §3.3, DESIGN D10, D25, D33. Not here: when each
  *  is due (machines/inbox/storage.ts). @module */
 import { parse } from 'ltx';
-import { noteLog } from '../../../machines/account/advance.ts';
-import { RangeSet } from '../../../machines/inbox/range-set.ts';
-import type { Inbox, Save, Traits } from '../../../machines/inbox/state.ts';
-import { sendersOf } from '../../../machines/messages/entry.ts';
-import type { BareJid } from '../../../machines/vocabulary.ts';
-import { textOf } from '../archive/marked.ts';
-import { pageLengthOf } from '../config/config.ts';
-import type { Kernel } from '../kernel/kernel.ts';
-import { roomOf, stamped } from '../messages/offline.ts';
-import { followUp, messageNameOf } from '../messages/report.ts';
-import { sharedTextOf } from '../messages/shared-text.ts';
-import { asideOf, NEVER } from '../messages/stored.ts';
-import { admits, itemAgainst } from '../privacy/filter.ts';
-import { parseJid } from '../stanzas/jid.ts';
-import type { Jid } from '../stanzas/jid.ts';
-import type { Account } from '../state/resources.ts';
-import type { LogMessage, UnsavedText } from '../store/inbox-operations.ts';
+import { noteLog } from '../../../../machines/account/advance.ts';
+import { RangeSet } from '../../../../machines/inbox/range-set.ts';
+import type { Inbox, Save, Traits } from '../../../../machines/inbox/state.ts';
+import { sendersOf } from '../../../../machines/inbox/senders.ts';
+import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { textOf } from '../../archive/marked.ts';
+import { pageLengthOf } from '../../config/config.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import { roomOf, stamped } from '../offline.ts';
+import { followUp, messageNameOf } from '../report.ts';
+import { sharedTextOf } from '../shared-text.ts';
+import { asideOf, NEVER } from '../stored.ts';
+import { admits, itemAgainst } from '../../privacy/filter.ts';
+import { parseJid } from '../../stanzas/jid.ts';
+import type { Jid } from '../../stanzas/jid.ts';
+import type { Account } from '../../state/resources.ts';
+import type { LogMessage, UnsavedText } from '../../store/inbox-operations.ts';
 import { MessageEntry } from './entry.ts';
 
 export function readTexts(kernel: Kernel, account: Account, log: Inbox, asked: RangeSet): void {

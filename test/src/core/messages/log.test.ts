@@ -4,9 +4,11 @@ import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { Store } from '../../../../src/core/store/store.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
 import { sqliteStore } from '../../../../src/stores/sqlite/sqlite.ts';
 import { InProcess } from '../../../support/world/in-process.ts';
+import type { Client } from '../../../support/world/world.ts';
 
 const LOG = Symbol.for('waystate.log');
 const wasChosen = LOG in globalThis;
@@ -14,10 +16,10 @@ const RESUMABLE = '<enable xmlns="urn:xmpp:sm:3" resume="true"/>';
 const OPT_OUT = '<presence><priority>-1</priority></presence>';
 const UNARCHIVED = '<no-permanent-store xmlns="urn:xmpp:hints"/>';
 
-let directory;
+let directory: ReturnType<typeof mkdtempDisposableSync> | undefined;
 
-beforeEach(() => void (globalThis[LOG] = true));
-afterEach(() => void (wasChosen || delete globalThis[LOG]));
+beforeEach(() => void Reflect.set(globalThis, LOG, true));
+afterEach(() => void (wasChosen || Reflect.deleteProperty(globalThis, LOG)));
 
 describe.each([
   ['memory', () => memoryStore()],
@@ -30,28 +32,34 @@ describe.each([
       }),
   ],
 ])('with the store in %s', (_, open) => {
-  let [store, world, romeo, epoch] = [];
+  let store: { perform: Store['perform']; close: Store['close'] };
+  let world: InProcess;
+  let romeo: Client;
+  let epoch: number;
 
   async function start(config = {}) {
-    world = new InProcess({ store, config: { archive: {}, recovery: { epoch: (epoch += 1) }, ...config } });
+    world = new InProcess({
+      store,
+      config: { archive: {}, recovery: { epoch: (epoch += 1), acrossRestarts: false }, ...config },
+    });
     world.feed({ type: 'server.starting' });
     romeo = await world.connect('romeo', 'orchard');
   }
 
-  async function send(client, ...stanzas) {
+  async function send(client: Client, ...stanzas: string[]) {
     for (const xml of stanzas) client.send(xml);
     await world.settle();
     return client;
   }
 
-  const logIn = async (resource, ...first) => send(await world.connect('juliet', resource), ...first);
-  const write = (resource, id, more = '') =>
+  const logIn = async (resource: string, ...first: string[]) => send(await world.connect('juliet', resource), ...first);
+  const write = (resource: string, id: string, more = '') =>
     send(romeo, `<message type="chat" id="${id}" to="juliet@localhost${resource}"><body>x</body>${more}</message>`);
 
-  async function heard(client, name = 'message') {
+  async function heard(client: Client, name = 'message') {
     const all = [];
-    for (let next; (next = await client.next().catch(() => 'closed')) !== 'closed';) all.push(next);
-    return all.filter((each) => each.name === name).map(({ attrs }) => attrs.id ?? attrs.h);
+    for (let next; (next = await client.next().catch(() => 'closed' as const)) !== 'closed';) all.push(next);
+    return all.filter((each) => each.name === name).map(({ attrs }) => attrs.id ?? attrs['h']);
   }
 
   beforeEach(async () => {
@@ -69,7 +77,7 @@ describe.each([
     ['silence', ['recent', 'last']],
     ['reset', ['recent', 'last']],
     ['orderly', []],
-  ])('a line without acknowledgements that ends in %s gives back %j', async (end, again) => {
+  ] as const)('a line without acknowledgements that ends in %s gives back %j', async (end, again) => {
     await start();
     const laptop = await logIn('laptop', '<presence/>');
     await write('', 'old');
@@ -77,7 +85,7 @@ describe.each([
     await write('', 'recent');
     await send(laptop, '<iq type="get" id="alive"><ping xmlns="urn:xmpp:ping"/></iq>');
     await write('', 'last');
-    const { stream } = world.core.standing().find(({ jid }) => jid === laptop.jid);
+    const { stream } = world.core.standing().find(({ jid }) => jid === laptop.jid)!;
     world.feed({ type: 'stream.lost', stream, end });
     expect(await heard(await logIn('desk', '<presence/>'))).toEqual(again);
   });
@@ -118,7 +126,7 @@ describe.each([
     await write('', 'stored');
     const phone = await world.logIn('juliet');
     const { perform } = store;
-    const loading = Promise.withResolvers();
+    const loading = Promise.withResolvers<void>();
     store.perform = async (request) => {
       const reply = await perform(request);
       if (request.op !== 'inbox.load') return reply;

@@ -1,17 +1,17 @@
 /** Changes to an account's stored messages that no sender and no client causes. A log in memory must hear of them,
  *  since it gives out the positions, and counts them against its limit. Spec: DESIGN D25, D33. @module */
 import type { Element } from 'ltx';
-import { noteLog } from '../../../machines/account/advance.ts';
-import { RangeSet } from '../../../machines/inbox/range-set.ts';
-import type { Ranges } from '../../../machines/messages/ranges.ts';
-import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Kernel } from '../kernel/kernel.ts';
-import { keepNotice } from '../messages/offline.ts';
-import type { Kept } from '../messages/offline.ts';
-import { parseJid } from '../stanzas/jid.ts';
-import type { Jid } from '../stanzas/jid.ts';
-import { ask } from '../store/task.ts';
-import type { Task } from '../store/task.ts';
+import { noteLog } from '../../../../machines/account/advance.ts';
+import { RangeSet } from '../../../../machines/inbox/range-set.ts';
+import type { Ranges } from '../../../../machines/messages/ranges.ts';
+import type { BareJid } from '../../../../machines/vocabulary.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import { keepNotice } from '../offline.ts';
+import type { Kept } from '../offline.ts';
+import { parseJid } from '../../stanzas/jid.ts';
+import type { Jid } from '../../stanzas/jid.ts';
+import { ask } from '../../store/task.ts';
+import type { Task } from '../../store/task.ts';
 import { deliverToLog } from './arrival.ts';
 import { untilOpen } from './loading.ts';
 

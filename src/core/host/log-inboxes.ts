@@ -3,15 +3,18 @@
 import type { Element } from 'ltx';
 import { noteLog } from '../../../machines/account/advance.ts';
 import { copiesOf, isUnsent } from '../../../machines/inbox/copies.ts';
+import type { LoadedLedger } from '../../../machines/inbox/needs.ts';
+import { Inbox } from '../../../machines/inbox/state.ts';
 import type { Copy } from '../../../machines/inbox/state.ts';
-import { sendersOf } from '../../../machines/messages/entry.ts';
+import { sendersOf } from '../../../machines/inbox/senders.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import { CoreInboxes } from '../host/inboxes.ts';
+import { CoreInboxes } from './inboxes.ts';
+import { LogPorts } from './log-ports.ts';
 import { write } from '../kernel/write.ts';
 import type { Inboxes } from '../state/inboxes.ts';
 import type { Parcel } from '../state/parcel.ts';
 import type { Account, Resource } from '../state/resources.ts';
-import { MessageEntry, ParcelEntry } from './entry.ts';
+import { MessageEntry, ParcelEntry } from '../messages/log/entry.ts';
 
 const messagesOf = ({ log }: Account): MessageEntry[] =>
   [...(log?.entries.values() ?? [])].filter((entry) => entry instanceof MessageEntry);
@@ -21,6 +24,10 @@ const unsentOf = ({ reader }: Resource): Copy[] =>
 
 export class LogInboxes extends CoreInboxes {
   override readonly keepsLogs = true;
+
+  createLog(account: Account, ledger: LoadedLedger): Inbox {
+    return new Inbox(new LogPorts(this.host, account), ledger);
+  }
 
   override admit(): undefined {}
 

@@ -16,18 +16,17 @@ import type {
   Save,
 } from '../../../machines/inbox/state.ts';
 import { delayOf } from '../../../machines/inbox/steps.ts';
-import { nameOf } from '../host/timers.ts';
+import { nameOf } from './timers.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { bounceUnstored } from '../messages/fate.ts';
 import { occupantCopyOf } from '../messages/room-events.ts';
 import { eventNotesOf } from '../messages/unreceived.ts';
 import { admits } from '../privacy/filter.ts';
 import type { Account, Resource } from '../state/resources.ts';
-import { announceLeft, announceReturned, announceStored } from './announce.ts';
-import { hasRoomForPage, writeCopy } from './copies.ts';
-import { MessageEntry } from './entry.ts';
-import type { ParcelEntry } from './entry.ts';
-import { readTexts, saveLedger } from './storage.ts';
+import { announceLeft, announceRefused, announceReturned, announceStored } from '../messages/log/announce.ts';
+import { hasRoomForPage, writeCopy } from '../messages/log/copies.ts';
+import { MessageEntry } from '../messages/log/entry.ts';
+import type { ParcelEntry } from '../messages/log/entry.ts';
+import { readTexts, saveLedger } from '../messages/log/storage.ts';
 
 const MOST_NAMES = 32;
 const MOST_PER_READ = 1_000;
@@ -108,8 +107,8 @@ export class LogPorts implements Ports {
     announceReturned(this.#kernel, copy);
   }
 
-  returnToSender({ xml, to }: MessageEntry): void {
-    this.#kernel.steps.defer(() => bounceUnstored(this.#kernel, parse(xml), to));
+  returnToSender(entry: MessageEntry): void {
+    announceRefused(this.#kernel, entry);
   }
 
   gaveUp(_: Inbox, positions: RangeSet): void {

@@ -1,15 +1,15 @@
 /** The stored messages of a log, for a client that fetches them itself. Spec: XEP-0013 §2.2, §2.5, DESIGN D10, D19.
- *  Not here: the protocol (../modules/features/retrieval). @module */
-import { noteLog } from '../../../machines/account/advance.ts';
-import { RangeSet } from '../../../machines/inbox/range-set.ts';
-import { fetchableBy } from '../../../machines/inbox/sessions.ts';
-import type { Reader } from '../../../machines/inbox/state.ts';
-import type { Ranges } from '../../../machines/messages/ranges.ts';
-import type { Kernel } from '../kernel/kernel.ts';
-import type { Resource } from '../state/resources.ts';
-import type { OfflinePage } from '../store/store.ts';
-import { ask } from '../store/task.ts';
-import type { Task } from '../store/task.ts';
+ *  Not here: the protocol (modules/features/retrieval). @module */
+import { noteLog } from '../../../../machines/account/advance.ts';
+import { RangeSet } from '../../../../machines/inbox/range-set.ts';
+import { fetchableBy } from '../../../../machines/inbox/sessions.ts';
+import type { Reader } from '../../../../machines/inbox/state.ts';
+import type { Ranges } from '../../../../machines/messages/ranges.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import type { Resource } from '../../state/resources.ts';
+import type { OfflinePage } from '../../store/store.ts';
+import { ask } from '../../store/task.ts';
+import type { Task } from '../../store/task.ts';
 import { isExpired } from './storage.ts';
 
 /** A client's own removals move its place, and must not hide what it was shown before. */

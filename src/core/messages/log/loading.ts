@@ -1,12 +1,10 @@
 /** Brings an account's log into memory for a login. Until then the store gives out its positions, so no message may
  *  pass while the ledger is on its way. Spec: DESIGN D33. Not here: when it leaves (accounts/account.ts). @module */
-import type { LoadedLedger } from '../../../machines/inbox/needs.ts';
-import { Inbox } from '../../../machines/inbox/state.ts';
-import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Kernel } from '../kernel/kernel.ts';
-import type { Account } from '../state/resources.ts';
-import type { Task } from '../store/task.ts';
-import { LogPorts } from './ports.ts';
+import type { LoadedLedger } from '../../../../machines/inbox/needs.ts';
+import type { BareJid } from '../../../../machines/vocabulary.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import type { Account } from '../../state/resources.ts';
+import type { Task } from '../../store/task.ts';
 
 const EMPTY: LoadedLedger = { head: 0, open: [], aside: [], had: [], events: [], invitations: [] };
 
@@ -18,7 +16,7 @@ export function* loadLog(kernel: Kernel, account: Account): Task {
     const arrivals = (account.arrivals ??= []);
     if (arrivals.push((isLoaded) => (isLoaded ? done() : failed())) > 1) return;
     const end = (ledger?: LoadedLedger | null): void => {
-      if (ledger !== undefined) account.log = new Inbox(new LogPorts(kernel, account), ledger ?? EMPTY);
+      if (ledger !== undefined) account.log = kernel.inboxes.createLog?.(account, ledger ?? EMPTY);
       account.arrivals = undefined;
       account.users += 1;
       for (const goOn of arrivals) goOn(ledger !== undefined);

@@ -1,13 +1,13 @@
 /** Ends what waits in a log's memory when the user blocks its sender. Spec: XEP-0191 §3.3, XEP-0016 §2.2. Not here: the
  *  messages that are stored, which are tested when they are read (storage.ts). @module */
 import { parse } from 'ltx';
-import { noteLog } from '../../../machines/account/advance.ts';
-import { copiesOf, isUnsent } from '../../../machines/inbox/copies.ts';
-import type { Kernel } from '../kernel/kernel.ts';
-import { refuse } from '../messages/fate.ts';
-import { isRefusal, reachOf } from '../messages/reach.ts';
-import type { Parcel } from '../state/parcel.ts';
-import type { Resource } from '../state/resources.ts';
+import { noteLog } from '../../../../machines/account/advance.ts';
+import { copiesOf, isUnsent } from '../../../../machines/inbox/copies.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import { isRefusal, reachOf } from '../reach.ts';
+import type { Parcel } from '../../state/parcel.ts';
+import type { Resource } from '../../state/resources.ts';
+import { announceRefused } from './announce.ts';
 import { MessageEntry } from './entry.ts';
 
 /** A message that another session admits stays in the log. */
@@ -18,12 +18,8 @@ export function refuseDenied(kernel: Kernel, session: Resource, isAdmitted: (par
   for (const { entry, stage, position } of copiesOf(reader)) {
     if (stage !== 'held' || !(entry instanceof MessageEntry) || entry.isBlocked) continue;
     if (entry.fate !== undefined || !entry.copies.every(isUnsent)) continue;
-    const message = parse(entry.xml);
-    const reach = reachOf(kernel, message, entry.to);
-    if (!isRefusal(reach)) continue;
-    entry.fate = 'refused';
-    kernel.modules.messageEnded?.(entry);
-    refuse(kernel, message, entry.to, reach);
+    if (!isRefusal(reachOf(kernel, parse(entry.xml), entry.to))) continue;
+    announceRefused(kernel, entry);
     noteLog(kernel, account, { type: 'texts.lost', positions: [position] });
   }
 }

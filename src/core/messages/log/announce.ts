@@ -2,17 +2,17 @@
  *  refusal of a message that gets no position (messages/fate.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import type { Copy, Inbox } from '../../../machines/inbox/state.ts';
-import type { Kernel } from '../kernel/kernel.ts';
-import { noteCopies } from '../messages/carbons.ts';
-import { dropUnstorable, prepareRedelivery } from '../messages/deliver.ts';
-import { isConnected } from '../messages/events.ts';
-import { aboutOf, fateOf, refuse, refuseUnknown, settle } from '../messages/fate.ts';
-import { isRefusal, reachOf } from '../messages/reach.ts';
-import { deliveredTo, followUp, lostOn } from '../messages/report.ts';
-import { noteLeft } from '../messages/unreceived.ts';
-import type { Parcel } from '../state/parcel.ts';
-import { detached } from '../xml/detached.ts';
+import type { Copy, Inbox } from '../../../../machines/inbox/state.ts';
+import type { Kernel } from '../../kernel/kernel.ts';
+import { noteCopies } from '../carbons.ts';
+import { dropUnstorable, prepareRedelivery } from '../deliver.ts';
+import { isConnected } from '../events.ts';
+import { aboutOf, bounceUnstored, fateOf, refuse, refuseUnknown, settle } from '../fate.ts';
+import { isRefusal, reachOf } from '../reach.ts';
+import { deliveredTo, followUp, lostOn } from '../report.ts';
+import { noteLeft } from '../unreceived.ts';
+import type { Parcel } from '../../state/parcel.ts';
+import { detached } from '../../xml/detached.ts';
 import { sessionOf } from './entry.ts';
 import type { MessageEntry } from './entry.ts';
 
@@ -81,6 +81,17 @@ export function announceReturned(kernel: Kernel, copy: Copy): void {
   if (isFateWithdrawn) entry.fate = undefined;
   followUp(kernel, entry.xml, session.account.jid, { code: 'returned', session: session.jid, isFateWithdrawn });
   if (entry.copies.length === 1) kernel.modules.receiptsWithdrawn?.(session, [{ xml: entry.xml, entry }]);
+}
+
+/** A message goes back: its only addressee has gone, its sender is blocked, or the store has refused it. */
+export function announceRefused(kernel: Kernel, entry: MessageEntry): void {
+  const [message, { to }] = [parse(entry.xml), entry];
+  const reach = reachOf(kernel, message, to);
+  entry.fate = 'refused';
+  kernel.modules.messageEnded?.(entry);
+  kernel.steps.defer(() =>
+    isRefusal(reach) ? refuse(kernel, message, to, reach) : bounceUnstored(kernel, message, to),
+  );
 }
 
 /** A message has left memory. */
