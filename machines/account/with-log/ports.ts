@@ -1,10 +1,8 @@
 /** What a log asks of `stepAccount`, which has no archive, privacy lists or carbons. Not here: the contract
  *  (../../inbox/state.ts), the store (requests.ts). @module */
-import { defaultDelay } from '../../engine/delays.ts';
-import { stepLedger } from '../../inbox/ledger.ts';
 import { Reader } from '../../inbox/state.ts';
 import type { Inbox, InboxTimer, Ports, ReaderTimer } from '../../inbox/state.ts';
-import { stepTexts } from '../../inbox/texts.ts';
+import { delayOf } from '../../inbox/steps.ts';
 import type { EffectCollector } from '../host.ts';
 import type { SessionRecord } from '../records.ts';
 import type { LogEntry } from './records.ts';
@@ -23,10 +21,7 @@ export function portsOf(host: EffectCollector, requests: LogRequests, write: Por
       if (timer === 'margin') return;
       if (subject instanceof Reader) return host[type](subject.session as SessionRecord, timer as 'offlineWait');
       if (type === 'cancelTimer') return host.endTimer(logTimerOf(timer));
-      host.beginTimer(
-        logTimerOf(timer),
-        defaultDelay(stepLedger.machine, timer) || defaultDelay(stepTexts.machine, timer),
-      );
+      host.beginTimer(logTimerOf(timer), delayOf(timer, undefined) as number);
     };
   return {
     // The store refuses a save if the user has too many messages.

@@ -146,7 +146,7 @@ function loadEntry(log: Inbox, saved: SavedEntry, readerOf: (session: string) =>
   const entry = Object.assign(new LogEntry(message, arrival, senders, address), { position, text, isReceived });
   log.entries.set(position, entry);
   if (text === 'unsaved') log.unsaved.add(entry);
-  if (isOpen) log.needs.advance(position, { type: 'receipt.withdrawn' });
+  if (isOpen) log.needs.restore(position);
   for (const { session, stage, reason, ...flags } of copies)
     setStage(Object.assign(addCopy(readerOf(session), entry, reason), flags), stage);
 }
