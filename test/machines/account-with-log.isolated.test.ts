@@ -104,10 +104,11 @@ test('a `normal` message for a full JID goes to no other client, and returns whe
 
 test('the next session of a name ends a message for that name, also if it has opted out', () => {
   const { account, client, write, wait } = juliet();
-  client('phone').tell('acks.enabled');
+  const [desk] = ['desk', 'phone'].map((name) => client(name).tell('acks.enabled'));
   write('1', { resource: 'phone' });
   const again = client('again', 'phone').show(-1);
   wait('offlineWait');
+  desk?.tell('stream.ended');
   expect([again.tell('stream.ended').read(), account.store]).toEqual(['1', []]);
 });
 

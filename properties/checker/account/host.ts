@@ -123,6 +123,8 @@ export class Host {
     world.isOrderly &&= !world.clients.some(isLive);
     for (const former of world.clients) if (former.resource === resource) this.#endSession(former);
     loseUnconfirmed(world);
+    // A session that is replaced ends before the new one begins (THEOREMS U7).
+    this.judge.noteUnattended();
     const isSettled = (message: number): boolean => {
       const receivers = world.clients.filter((client) => hasReceived(client, message));
       const isTaken = world.taken.includes(message) && !receivers.some(isLive);
