@@ -112,6 +112,19 @@ test('the next session of a name ends a message for that name, also if it has op
   expect([again.tell('stream.ended').read(), account.store]).toEqual(['1', []]);
 });
 
+test('a phone that has opted out between two pages reads all in order after its resumption', () => {
+  const { client, write } = juliet({ pageSize: 1 });
+  write('12');
+  const phone = client('phone').tell('resumption.enabled').show().show(-1);
+  const desk = client('desk');
+  phone.tell('stream.lost');
+  write('3', { resource: 'phone' });
+  desk.tell('stream.ended');
+  write('4');
+  phone.tell('session.resumed').show().ack().ack().ack();
+  expect(phone.read()).toBe('1234');
+});
+
 test('the state of a large account has the values of its JSON', () => {
   const message = { type: 'message.accepted', message: 'x', from: 'romeo' } as const;
   const bound = { type: 'resource.bound', session: 'phone', resource: 'phone' } as const;
