@@ -56,7 +56,9 @@ function nextFor(reader: Reader): Copy | undefined {
   if (earlier >= (queued?.position ?? Infinity)) return queued;
   if (!inbox.ports.canCatchUp(session)) return undefined;
   const entry = inbox.entries.get(earlier);
-  return entry === undefined ? void readPage(reader, earlier) : addCopy(reader, entry, 'earlier');
+  if (entry === undefined) return void readPage(reader, earlier);
+  // A session that has opted out takes only what names it, and reserves that.
+  return addCopy(reader, entry, session.hasOptedOut ? 'named' : 'earlier');
 }
 
 /** Whether a new stanza for a session would have to wait behind another. It is exact once a step has ended. */
@@ -64,8 +66,7 @@ export const lags = ({ queue, state, untested, offered }: Reader): boolean =>
   queue.first !== undefined || (state.hasTag('takesEarlier') && (untested.size > 0 || offered.first !== undefined));
 
 /** Whether a session has a copy only because the message names its resourcepart. */
-const isNamed = ({ reason, entry, reader }: Copy): boolean =>
-  reason === 'named' || isForAddressee(entry) || (reason === 'earlier' && reader.session.hasOptedOut);
+const isNamed = ({ reason, entry }: Copy): boolean => reason === 'named' || isForAddressee(entry);
 
 /** Writes to a session all that it is due, and has room for. */
 export function pump(reader: Reader): void {

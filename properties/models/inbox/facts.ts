@@ -92,7 +92,7 @@ export class Fact {
 
   /** No connected session is named by it. */
   get isForUser(): boolean {
-    return this.owner?.isLive !== true;
+    return this.owner?.isLive !== true && !this.owners.some(({ isLive }) => isLive);
   }
 
   addReceiver(name: string): void {

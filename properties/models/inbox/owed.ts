@@ -62,6 +62,7 @@ function judgeSetAside(facts: readonly Fact[], client: Client, fact: Fact): void
   // Its place is the last message that it was given, which may have overtaken this one. Reopening moves no place back.
   const hasPassed =
     passed.get(fact) === 'failed read'
+    || passed.get(fact) === 'fetching'
     || given.some(({ id, isReopened }) => id >= fact.id && isReopened)
     || (passed.get(fact) === 'passed over' && read.includes(last))
     || given.some(({ id, from, kind }) => id > fact.id && from !== fact.from && kind === 'chat');

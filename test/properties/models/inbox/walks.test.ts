@@ -35,6 +35,14 @@ describe('written histories', () => {
   });
 });
 
+test.each([
+  [37481442, 'an opted-out session takes an earlier message that names it, and reserves that'],
+  [37494238, 'the second addressee of a message outlives the first'],
+  [37496182, "a carbon moves a session's place past a message that another client was fetching"],
+])('the walk of seed %i holds: %s', (seed) => {
+  expect(failureOf(drawWalk(seed), { follow })).toBeUndefined();
+});
+
 const walks = [...Object.values(histories).map(walkOf), ...Array.from({ length: 400 }, (_, seed) => drawWalk(seed))];
 
 /** A reference whose state is damaged before some events. */
