@@ -32,7 +32,7 @@ export type LogEvent =
   | { readonly type: 'copy.acknowledged' | 'copy.confirmed' | 'copy.lost' | 'copy.returned'; readonly copy: Copy }
   | { readonly type: 'read.answered'; readonly positions: RangeSet; readonly found: readonly Entry[] | undefined }
   | { readonly type: 'save.answered'; readonly save: Save; readonly isDone: boolean }
-  | { readonly type: 'save.wanted' | 'sender.waiting' }
+  | { readonly type: 'save.wanted' }
   /** These have expired, or were removed. */
   | { readonly type: 'texts.lost'; readonly positions: Iterable<number> }
   | { readonly type: 'timer.expired'; readonly timer: InboxTimer | ReaderTimer; readonly reader?: Reader | undefined }
@@ -67,7 +67,6 @@ export function takeLogEvent(log: Inbox, event: LogEvent): boolean | RangeSet | 
     case 'save.answered':
       return takeSaved(log, event.save, event.isDone);
     case 'save.wanted':
-    case 'sender.waiting':
       return hasten(log, { type: event.type });
     case 'texts.lost':
       for (const position of event.positions) loseText(log, position);

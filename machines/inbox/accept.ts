@@ -24,10 +24,13 @@ function append(inbox: Inbox, entry: Entry, isOpen: boolean): void {
   entry.position = needs.append(entry.traits.isStorable, isOpen);
   entries.set(entry.position, entry);
   entry.isBlocked = entry.text === 'archiving' || (blocked.size > 0 && entry.senders.some((key) => blocked.has(key)));
-  if (entry.isBlocked) for (const key of entry.senders) blocked.getOrInsertComputed(key, newQueue).add(entry);
+  if (!entry.isBlocked) return;
+  for (const key of entry.senders) {
+    const queue = blocked.get(key) ?? new PositionQueue<Entry>();
+    blocked.set(key, queue);
+    queue.add(entry);
+  }
 }
-
-const newQueue = (): PositionQueue<Entry> => new PositionQueue();
 
 /** Gives a message its position, and the chosen sessions their copies. If it `isArchived`, the host now asks the
  *  archive, and then calls {@link takeArchived}.

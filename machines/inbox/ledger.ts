@@ -1,6 +1,6 @@
 /** Whether the store has an account's ledger as it is in memory. A save follows a change within half a second, and one
  *  runs at a time. Delivery never waits for it, but the sender of a text that the archive lacks does. Spec: XEP-0198
- *  §4, DESIGN D15, D33. Not here: the ledger's sets (needs.ts), what a save contains (saving.ts). @module */
+ *  §4, DESIGN D15, D33. Not here: the ledger's sets (needs.ts), what a save contains (storage.ts). @module */
 import { setup } from 'xstate';
 import { stepOf } from '../engine/step.ts';
 import type { Cite } from '../engine/step.ts';
@@ -8,9 +8,7 @@ import type { Cite } from '../engine/step.ts';
 /** What happens to a ledger in memory. */
 export type LedgerEvent =
   | { readonly type: 'ledger.changed' }
-  /** The sender of an unsaved text waits for its acknowledgement. */
-  | { readonly type: 'sender.waiting' }
-  /** No receipt is to be expected: no session is eligible, or the host is leaving. */
+  /** A sender waits for an unsaved text, no session is left, or the host is leaving. */
   | { readonly type: 'save.wanted' }
   | { readonly type: 'save.confirmed' }
   | { readonly type: 'save.failed' };
@@ -30,7 +28,7 @@ export const ledgerMachine = setup({
     /** If no session is left, bounce the unreceived messages that the store lacks. */
     returnUnsaved: () => {},
   },
-  delays: { saveDelay: 500, senderDelay: 20 },
+  delays: { saveDelay: 500 },
 }).createMachine({
   id: 'ledger',
   initial: 'saved',
@@ -45,15 +43,8 @@ export const ledgerMachine = setup({
       tags: 'changed',
       description: 'Changes gather for the next save. A crash would repeat the messages that were received meanwhile.',
       meta: saves,
-      on: { 'sender.waiting': { target: 'awaited', meta: fails }, 'save.wanted': onDue },
-      after: { saveDelay: onDue },
-    },
-    awaited: {
-      tags: 'changed',
-      description: 'A sender waits. A near client may still receive the message, which spares the store its text.',
-      meta: fails,
       on: { 'save.wanted': onDue },
-      after: { senderDelay: onDue },
+      after: { saveDelay: onDue },
     },
     failed: {
       tags: 'changed',

@@ -146,7 +146,7 @@ export interface Save {
   readonly lasting: Ranges;
 }
 
-export type InboxTimer = 'saveDelay' | 'senderDelay' | 'readTimeout' | 'storeRetry';
+export type InboxTimer = 'saveDelay' | 'readTimeout' | 'storeRetry';
 /** `margin` is how long a write may travel after the kernel has confirmed it. */
 export type ReaderTimer = 'offlineWait' | 'offlineWaitLimit' | 'margin';
 

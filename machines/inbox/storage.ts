@@ -110,7 +110,7 @@ export function loseText(inbox: Inbox, position: number): void {
 }
 
 export function expireInbox(inbox: Inbox, timer: InboxTimer): void {
-  const isOfLedger = timer === 'saveDelay' || timer === 'senderDelay';
+  const isOfLedger = timer === 'saveDelay';
   const event = eventOf(timer, isOfLedger ? inbox.ledger : inbox.texts);
   if (event === undefined) return;
   if (isOfLedger) hasten(inbox, event);
@@ -118,7 +118,7 @@ export function expireInbox(inbox: Inbox, timer: InboxTimer): void {
 }
 
 /** Brings the next save forward, if one is due. */
-export function hasten(inbox: Inbox, event: { readonly type: 'save.wanted' | 'sender.waiting' } | TimerEvent): void {
+export function hasten(inbox: Inbox, event: { readonly type: 'save.wanted' } | TimerEvent): void {
   if (advanceLedger(inbox, event) === 'save') save(inbox);
 }
 

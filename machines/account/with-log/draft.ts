@@ -117,7 +117,11 @@ export class LogDraft extends AccountDraft {
     const number = this.writeNumbered(session, message, copy.reason === 'earlier' || copy.repeats > 0);
     if (this.awaitsReceipt(session)) return void session.sent.push({ number, copy });
     const { traits, text, position } = copy.entry;
-    if (traits.isStorable && text === 'safe') this.#pages.getOrInsert(session, []).push(position);
+    if (traits.isStorable && text === 'safe') {
+      const page = this.#pages.get(session) ?? [];
+      this.#pages.set(session, page);
+      page.push(position);
+    }
     this.receive(copy, 'copy.confirmed');
   }
 

@@ -57,6 +57,7 @@ export const ruleNames = {
   D30: 'only what the receiver can read',
   D31: 'a centre and modules',
   D32: 'a name is never inherited',
+  D33: 'the inbox as a log',
 };
 
 /** The number of the theorem that a statement is a part of: `T3` for `T3 queue`.
