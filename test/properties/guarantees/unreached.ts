@@ -58,7 +58,11 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'driver/metrics.ts',
     'stanzas/inspection.ts',
   ],
-  'The inbox is no log by default.': ['account/with-log/'],
+  'The inbox is no log by default.': [
+    'account/with-log/',
+    'messages/log/',
+    ...['inboxes', 'step'].map((name) => `host/log-${name}.ts`),
+  ],
   'It reads what an older release has saved.': ['host/saved.ts: formerStateOf', 'sessions/joining.ts: wasAvailable'],
   'No invariant breaks, no effect, callback, store or node fails, and no home moves.': [
     'core/server.ts: internal-server-error',
