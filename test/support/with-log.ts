@@ -3,8 +3,8 @@
 import { beforeEach } from 'vitest';
 import './choose-log.js';
 
-/** The tests that fail with the log, by file. Most look into the old rules, or expect what DESIGN D33 changes. The log
- *  can become the default once each is mended, changed with its reason, or deleted with the old rules. */
+/** The tests that fail with the log, by file. Any of them may show a fault of the log, which can become the default
+ *  once each is mended, changed with its reason, or deleted with the old rules. */
 const differing: Readonly<Record<string, RegExp>> = {
   'scenarios/faults/both-hosts': /last-count\.txt: A client learns how/,
   'scenarios/in-process': /active list/,
@@ -44,5 +44,5 @@ const differing: Readonly<Record<string, RegExp>> = {
 
 beforeEach(({ task, skip }) => {
   const file = /test\/(?:src\/core\/)?(.*)\.test\.ts$/.exec(task.file.name)?.[1] ?? '';
-  skip(differing[file]?.test(task.fullTestName) === true, 'it expects the old rules');
+  skip(differing[file]?.test(task.fullTestName) === true, 'it fails with the log');
 });

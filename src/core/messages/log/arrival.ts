@@ -80,6 +80,7 @@ export function enterLog(
     return dropUnstorable(kernel, message, to)
       ? undefined
       : refuseUnstored(kernel, message, to, undefined, 'no-account');
+  // The question marks each session whose first presence waits, and the log writes nothing until that is processed.
   if (reach.reach !== 'route') isAnyComing(account);
   const entry = new MessageEntry(traits, sendersOf(message.attrs), to, at, xml);
   [entry.kind, entry.isArchived, entry.isShared] = [kindOf(message), isArchiving === true, shared !== undefined];
