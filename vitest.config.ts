@@ -52,9 +52,6 @@ export default defineConfig(({ mode }) => {
         (file) => /^test\/src\/core\/(?!modules|homes|traces)\w+\//.test(file) && projectOf(file) === 'tests',
       )
     : [];
-  const withLog = process.argv.includes('--project=log')
-    ? files.filter((file) => /^test\/(scenarios|src\/core)\//.test(file) && projectOf(file) === 'tests')
-    : [];
   const projects = [
     project('tests', { ...native, globalSetup: 'test/support/built.ts', isolate: false }),
     project('isolated', {
@@ -70,13 +67,6 @@ export default defineConfig(({ mode }) => {
       include: centre,
       isolate: false,
       setupFiles: [...common.setupFiles, 'test/support/without-modules.ts'],
-    }),
-    project('log', {
-      ...native,
-      include: withLog,
-      globalSetup: 'test/support/built.ts',
-      isolate: false,
-      setupFiles: [...common.setupFiles, 'test/support/with-log.ts'],
     }),
     project('guarantees', { ...native, include: guarantees, testTimeout: 0 }),
   ];

@@ -60,3 +60,17 @@ export interface StreamErrorContent {
   /** The element of an application-specific condition, as XML (RFC 6120 §4.9.4). */
   readonly detail?: string;
 }
+
+/** What is known of a message from its acceptance on. */
+export interface MessageTraits {
+  /** The message is stored if the user has no eligible session. */
+  readonly isStorable: boolean;
+  /** The message is of no use later, like a chat state, and ends with the session that it names (XEP-0198 §5). */
+  readonly isForTheMoment: boolean;
+  readonly routingType: MessageType;
+  /** The message is the error for a bounced message. It is routed like chat, and is never bounced itself. */
+  readonly isReturned?: boolean;
+  /** Each eligible session gets the message, whatever its presence. A room's event is such a message: it has no
+   *  carbons, and the client that presence would choose may not understand it (DESIGN D25). */
+  readonly isForEverySession?: boolean;
+}

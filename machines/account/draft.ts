@@ -1,46 +1,75 @@
 /** An embedder's account, changed in place: turns the events of `stepAccount` into the steps that the core runs too.
  *  Not here: those steps (advance.ts), the effects (host.ts). @module */
 import { sendersOf } from '../inbox/senders.ts';
-import type { Arrival } from '../messages/entry.ts';
-import { STORE_RETRY_MS } from '../resource/clock.ts';
+import { Inbox } from '../inbox/state.ts';
+import type { InboxTimer, Reader } from '../inbox/state.ts';
+import { isIdle } from '../inbox/storage.ts';
 import { messageTypeOf } from '../resource/recipients.ts';
-import { acceptMessage, advanceSession, noteMessage, settleAccount } from './advance.ts';
+import type { MessageTraits } from '../vocabulary.ts';
+import { whetherToBare, whetherToFull } from '../whether.ts';
+import { advanceSession } from './advance.ts';
 import type { SessionStepEvent } from './advance.ts';
 import type { AccountEffect, AccountEvent, AccountState } from './api.ts';
+import type { TimerKind } from './contract.ts';
 import { EffectCollector } from './host.ts';
-import type { TimerKind } from './lifecycle.ts';
-import { MessageEntry, SessionRecord, retryTimerOf, timerOf } from './records.ts';
+import type { LogAccountEvent } from './log-api.ts';
+import { logTimerOf } from './log-ports.ts';
+import { unloadedLedger } from './positions.ts';
+import { MessageEntry, SessionRecord, timerOf } from './records.ts';
+import { SAVE_RETRY } from './requests.ts';
 import { restart } from './restart.ts';
+import { saveLog } from './saved-log.ts';
 import { save } from './saved.ts';
 import { checkEvent } from './validation.ts';
 
 type EventOf<Type> = Extract<AccountEvent, { type: Type }>;
 
 export class AccountDraft extends EffectCollector {
+  /** The log has just been loaded, and has yet to derive what its JSON leaves out. */
+  #isRestored = true;
+
   /** The account holds nothing. */
   get isIdle(): boolean {
-    const { sessions, inbox, requests } = this.account;
-    return sessions.size + inbox.size + requests.size === 0;
+    return this.account.sessions.size === 0 && this.#isLogIdle;
+  }
+
+  get #isLogIdle(): boolean {
+    return isIdle(this.account.log) && this.requests.asked.size === 0;
   }
 
   toState(): AccountState {
-    return save(this.account);
+    return save(this.account, saveLog(this.account, this.requests));
   }
 
   /** @returns the effects; undefined if the event means nothing
    *  @throws TypeError for a malformed event */
-  step(event: AccountEvent): readonly AccountEffect[] | undefined {
+  step(event: LogAccountEvent): readonly AccountEffect[] | undefined {
     const { account } = this;
-    checkEvent(event, account.table, account.log !== undefined);
+    this.derive();
+    checkEvent(event as AccountEvent, account.table);
     account.at += 1;
     if (!this.takeEvent(event)) return void (account.at -= 1);
-    settleAccount(this, account);
     return this.finish();
+  }
+
+  protected derive(): void {
+    if (this.#isRestored) this.note({ type: 'log.unblocked' });
+    this.#isRestored = false;
   }
 
   /** Ends a step, and hands over its effects. */
   protected finish(): readonly AccountEffect[] {
-    const { account, effects, unasked } = this;
+    const { account, effects, unasked, pages } = this;
+    for (const session of account.sessions.values()) {
+      session.lastPage = pages.get(session) ?? [];
+      if (!account.log.readers.includes(session.reader as Reader)) [session.reader, session.sent] = [undefined, []];
+    }
+    pages.clear();
+    // A host may forget an idle state, and one that keeps it must see the store's changes as well.
+    if (this.#isLogIdle) {
+      this.endTimer(logTimerOf('storeRetry'));
+      [account.log, this.requests.offset] = [new Inbox(account.log.ports, unloadedLedger), undefined];
+    }
     for (const { id: session, isDraining, isDetached, received, written, login } of unasked)
       if (!isDraining && !isDetached && (received < written || login.hasTag('awaitsAck')))
         effects.push({ type: 'requestAck', session });
@@ -49,15 +78,13 @@ export class AccountDraft extends EffectCollector {
     return effects.splice(0);
   }
 
-  /** A closed session is kept while a room or the store may still answer. */
+  /** A closed session is kept while its socket may confirm, or a room may answer. */
   protected isKept(session: SessionRecord): boolean {
-    const { timers, requests } = this.account;
-    if (session.isReachable || timers.has(timerOf(session, 'formerTimeout'))) return true;
-    for (const each of requests.values()) if ('session' in each && each.session === session) return true;
-    return false;
+    const isAwaited = this.account.timers.has(timerOf(session, 'formerTimeout'));
+    return session.reader !== undefined || session.isReachable || isAwaited;
   }
 
-  protected takeEvent(event: AccountEvent): boolean {
+  protected takeEvent(event: LogAccountEvent): boolean {
     const { account } = this;
     switch (event.type) {
       case 'server.restarted':
@@ -71,19 +98,17 @@ export class AccountDraft extends EffectCollector {
         return this.#receive(event);
       case 'messages.read':
         return this.#read(event);
+      case 'ledger.loaded':
       case 'store.loaded':
       case 'store.done':
       case 'store.failed':
-        return this.#takeReply(event);
+        return this.requests.take(event);
       case 'timer.expired':
         return this.#expire(event.timer);
       case 'room.entered':
       case 'room.refused':
       case 'room.left':
         return this.#advance(this.latest(event.resource), event);
-      case 'session.resumed':
-      case 'close.received':
-        return this.#confirmLogin(event);
       default:
         return this.#advance(account.sessions.get(event.session), event);
     }
@@ -105,9 +130,15 @@ export class AccountDraft extends EffectCollector {
   }
 
   #accept(event: EventOf<'message.accepted'>): true {
-    const [{ account }, { message }, arrival] = [this, event, arrivalOf(event)];
-    const entry = account.inbox.add(new MessageEntry(account, account.inbox.nextPosition(), message, arrival));
-    acceptMessage(this, entry);
+    const [{ message, from, messageType }, traits, resource] = [event, traitsOf(event), event.resource || undefined];
+    const entry = new MessageEntry(message, traits, sendersOf({ from, type: messageTypeOf(messageType) }), resource);
+    const sessions = [...this.account.resources.values()].filter((each) => !each.isEnding);
+    const [type, named] = [traits.routingType, sessions.find(({ resourcepart }) => resourcepart === resource)];
+    const reach = resource === undefined ? whetherToBare(type, sessions) : whetherToFull(type, named, sessions);
+    if (reach.reach === 'bounce') this.returnToSender(entry);
+    else if (reach.reach === 'drop') this.effects.push({ type: 'drop', message, rule: reach.rule });
+    else if (reach.reach === 'store' && !traits.isStorable) this.dropUnstorable(message);
+    else this.note({ type: 'message.accepted', entry, reach });
     return true;
   }
 
@@ -119,15 +150,6 @@ export class AccountDraft extends EffectCollector {
     return this.#advance(session, { type: 'messages.received', upTo: Math.max(upTo, session.received) });
   }
 
-  /** These events may be the receipt of early messages, which a page then waits for no longer. */
-  #confirmLogin(event: SessionStepEvent & { readonly session: string }): boolean {
-    const session = this.account.sessions.get(event.session);
-    if (session === undefined || !this.#advance(session, event)) return false;
-    const { queue, received: upTo } = session;
-    if ((queue[0]?.number ?? Infinity) <= upTo) this.#advance(session, { type: 'messages.received', upTo });
-    return true;
-  }
-
   #read({ session: id, upTo }: EventOf<'messages.read'>): boolean {
     const session = this.account.sessions.get(id);
     if (session === undefined || session.isDraining || upTo <= Math.max(session.received, session.read)) return false;
@@ -136,54 +158,16 @@ export class AccountDraft extends EffectCollector {
     return true;
   }
 
-  #takeReply(event: EventOf<`store.${string}`>): boolean {
-    const { requests } = this.account;
-    const request = requests.get(event.request);
-    if (request === undefined) return false;
-    const isDone = event.type !== 'store.failed';
-    if (isDone && (request.type === 'load') !== (event.type === 'store.loaded'))
-      throw new TypeError("Answer 'load' with 'store.loaded', and other requests with 'store.done'.");
-    this.endTimer(retryTimerOf(event.request));
-    if (event.type === 'store.failed' && event.isTemporary === true && !('session' in request)) {
-      this.beginTimer(retryTimerOf(event.request), STORE_RETRY_MS);
-      return true;
-    }
-    requests.delete(event.request);
-    if (request.type === 'remove') this.#advance(request.session, { ...request, type: 'store.removed', isDone });
-    else if (request.type === 'load')
-      this.#advance(request.session, { ...request, type: 'store.loaded', page: isDone ? pageOf(event) : undefined });
-    else if (request.type === 'store') {
-      const { entry } = request;
-      noteMessage(this, entry, isDone ? 'store.confirmed' : 'store.refused');
-      if (!isDone) this.returnToSender(entry);
-      if (!isDone) noteMessage(this, entry, 'message.refused');
-    }
-    return true;
-  }
-
-  #expire(timer: string): boolean {
-    const { account } = this;
-    const kind = timer.slice(0, timer.indexOf(' ')) as TimerKind;
-    const session = account.sessions.get(timer.slice(kind.length + 1));
-    const request = Number(timer.slice(kind.length + 1));
-    if (timer === retryTimerOf(request) && account.timers.delete(timer)) return this.#retry(request);
-    if (session === undefined || !account.timers.delete(timer)) return false;
-    if (kind === 'storeRetry') account.at += STORE_RETRY_MS;
-    return this.#advance(session, { type: 'timer.expired', timer: kind });
-  }
-
-  /** A client may have come since the write has failed, and need not wait for the store. */
-  #retry(request: number): true {
-    const asked = this.account.requests.get(request);
-    if (asked?.type === 'store') {
-      this.account.requests.delete(request);
-      asked.entry.isDelayed = true;
-      noteMessage(this, asked.entry, 'store.refused');
-      acceptMessage(this, asked.entry);
-    } else {
-      this.storeAgain(request);
-      this.offerStored();
-    }
+  #expire(name: string): boolean {
+    const { timers, sessions } = this.account;
+    const timer = name.slice(0, name.indexOf(' '));
+    const isOfLog = ['saveDelay', 'readTimeout', 'storeRetry', 'writeRetry'].map(logTimerOf).includes(name);
+    const session = isOfLog ? undefined : sessions.get(name.slice(timer.length + 1));
+    if ((!isOfLog && session === undefined) || !timers.delete(name)) return false;
+    if (name === SAVE_RETRY) this.requests.saveAgain();
+    else if (isOfLog || timer === 'offlineWait' || timer === 'offlineWaitLimit')
+      this.note({ type: 'timer.expired', timer: timer as InboxTimer, reader: session?.reader });
+    else return this.#advance(session, { type: 'timer.expired', timer: timer as TimerKind });
     return true;
   }
 
@@ -196,13 +180,8 @@ function checkWritten({ id, written }: SessionRecord, upTo: number): void {
   if (upTo > written) throw new TypeError(`Only ${written} messages were written to '${id}', not ${upTo}.`);
 }
 
-export function arrivalOf(event: EventOf<'message.accepted'>): Arrival {
-  const senders = sendersOf({ from: event.from, type: messageTypeOf(event.messageType) });
-  return { resourcepart: event.resource || undefined, senders, traits: traitsOf(event) };
-}
-
 /** How an accepted message is routed, and whether it is ever stored. */
-export function traitsOf(event: EventOf<'message.accepted'>): MessageEntry['traits'] {
+export function traitsOf(event: EventOf<'message.accepted'>): MessageTraits {
   const { isStorable: isLasting = true } = event;
   const type = messageTypeOf(event.messageType);
   // Its sender may have left, and would take the message for delivered (DESIGN D7).
@@ -212,9 +191,4 @@ export function traitsOf(event: EventOf<'message.accepted'>): MessageEntry['trai
   const isForTheMoment = !isStorable && event.isForTheMoment !== false;
   const traits = { isStorable, isForTheMoment, routingType, ...(isReturned && { isReturned }) };
   return event.isForEverySession === true ? { ...traits, isForEverySession: true } : traits;
-}
-
-function pageOf(event: EventOf<`store.${string}`>) {
-  const { messages, more } = event as EventOf<'store.loaded'>;
-  return { messages: messages.map(({ had, ...rest }) => ({ ...rest, aside: had && { had } })), more };
 }

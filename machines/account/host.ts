@@ -1,62 +1,44 @@
 /** `stepAccount` as the host of an account: what a step asks for becomes an effect. Not here: the step (advance.ts),
  *  the events (draft.ts). @module */
 import { StepQueue } from '../engine/queue.ts';
-import { settleCopy } from '../messages/routing/copies.ts';
-import type { StoredMessage } from '../messages/offline/cursor.ts';
-import { isLoginTimer, loginDelayOf, recordEarly, recordReceiver } from '../messages/sessions/early.ts';
-import { advanceEntry, noteRefused } from '../messages/routing/entries.ts';
-import { Schedule } from '../messages/host.ts';
-import type { EarlyMessage, Host, Limits, Ports, Read, Removal } from '../messages/host.ts';
-import { settleStored, takeReceipt } from '../messages/offline/removals.ts';
-import { prefix } from '../messages/ranges.ts';
-import { noteDrained } from '../messages/sessions/socket.ts';
-import { advanceDelivery, delayOf } from '../messages/stored.ts';
+import type { Copy } from '../inbox/state.ts';
 import type { ResourceEvent, ResourceObserver } from '../resource/api.ts';
 import type { LifecycleEvent, Table } from '../resource/rules.ts';
 import { saveResource } from '../resource/saved.ts';
 import { stepResource } from '../resource/step.ts';
 import { fixedTimers } from '../resource/timers.ts';
-import { whetherToBare, whetherToFull } from '../whether.ts';
-import type { Reach } from '../whether.ts';
-import { advanceSession, noteCopy, noteSession } from './advance.ts';
+import { advanceSession, noteLog, noteSocket } from './advance.ts';
 import type { AccountEffect, AccountState } from './api.ts';
-import { DefaultPorts } from './default-ports.ts';
-import type { AccountHost, Performer, TimerKind } from './lifecycle.ts';
-import { MessageEntry, retryTimerOf, timerOf } from './records.ts';
-import type { AccountRecord, AsideRequest, MessageCopy, Request, SessionRecord, WrittenMessage } from './records.ts';
+import type { Host, Ports, TimerKind } from './contract.ts';
+import type { AccountHost, Performer } from './lifecycle.ts';
+import { portsOf } from './log-ports.ts';
+import type { LogEvent } from './log.ts';
+import { isLoginTimer, loginDelayOf } from './logins.ts';
+import { timerOf } from './records.ts';
+import type { AccountRecord, MessageEntry, SessionRecord } from './records.ts';
+import { LogRequests } from './requests.ts';
+import { loadLog } from './saved-log.ts';
 import { load } from './saved.ts';
+import type { Saved } from './saved.ts';
 
 /** Gives the observer of a session's machines, by its id. */
 export type ObserverOf = (session: string) => ResourceObserver | undefined;
 
-type Routed = Exclude<Reach<SessionRecord>, { reach: 'bounce' | 'drop' }> | undefined;
-
-/** The store doesn't say who has sent a message, so those that come back from it share one order. */
-export const fromStore = {
-  senders: [''],
-  traits: { isStorable: true, isForTheMoment: false, routingType: 'chat' },
-} as const;
-
-/** A login remembers at least so many messages: a low `queueLimit` must not lose what its client has missed. */
-const MIN_EARLY = 1_000;
-
-export class EffectCollector extends DefaultPorts implements AccountHost<undefined>, Ports<undefined> {
+export class EffectCollector implements AccountHost, Ports {
   readonly steps = new StepQueue();
   readonly effects: AccountEffect[] = [];
-  readonly inboxes = new Schedule();
   readonly ports = this;
   readonly account: AccountRecord;
-  readonly limits: Limits;
+  readonly requests = new LogRequests(this);
   observerOf: ObserverOf | undefined;
   /** The sessions that are to be asked for an acknowledgement. */
   readonly unasked = new Set<SessionRecord>();
+  /** Each session's next `lastPage`. */
+  protected readonly pages = new Map<SessionRecord, number[]>();
 
   constructor(state: AccountState) {
-    super();
-    this.account = load(state, (...parts) => this.createCopy(...parts));
-    const { offlineWait, queueLimit } = this.account.settings;
-    const early = Math.max(queueLimit, MIN_EARLY);
-    this.limits = { offlineWait, held: queueLimit, early, repeated: Infinity, allHeld: Infinity, slice: Infinity };
+    this.account = load(state);
+    loadLog(state as Saved, this.account, portsOf(this), this.requests);
   }
 
   get at(): number {
@@ -78,28 +60,17 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
         if (effect.type !== 'redistributeQueue') this.effects.push({ ...effect, session: session.id });
         if (effect.type === 'deliverQueue') this.requestAck(session);
       },
-      releaseQueue: () => this.conclude(session, Infinity, false),
+      // A session's copies go when its reader closes.
+      releaseQueue() {},
     };
   }
 
-  routeOrRefuse(entry: MessageEntry): Routed {
-    return this.reachOf(entry);
+  note(event: LogEvent): void {
+    noteLog(this, this.account, event);
   }
 
-  protected reachOf(entry: Pick<MessageEntry, 'message' | 'traits' | 'resourcepart'>): Routed {
-    const { traits, resourcepart, message } = entry;
-    const sessions = [...this.account.resources.values()].filter((each) => !each.isEnding);
-    const named = sessions.find((session) => session.resourcepart === resourcepart);
-    const type = traits.routingType;
-    const reach = resourcepart === undefined ? whetherToBare(type, sessions) : whetherToFull(type, named, sessions);
-    if (reach.reach === 'bounce') this.returnToSender(entry);
-    else if (reach.reach === 'drop') this.effects.push({ type: 'drop', message, rule: reach.rule });
-    else return reach;
-    return undefined;
-  }
-
-  returnToSender({ message, traits }: Pick<MessageEntry, 'message' | 'traits'>): void {
-    if (traits.isReturned)
+  returnToSender({ message, arrival }: MessageEntry): void {
+    if (arrival.isReturned)
       this.effects.push({ type: 'drop', message, rule: 'RFC 6120 §8.3.1: an error gets no error' });
     else this.effects.push({ type: 'return', message, isReturned: true });
   }
@@ -107,101 +78,32 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
   /** Marks the sessions that a restart or a stop ends one after the other, and unmarks them afterwards. */
   setEnding(sessions: readonly SessionRecord[], isEnding: boolean): void {
     for (const session of sessions) session.isEnding = isEnding;
-    this.inboxes.isStopping = isEnding && sessions.length > 0;
-  }
-
-  store(entry: MessageEntry): undefined {
-    const { message } = entry;
-    if (!entry.traits.isStorable) {
-      this.dropUnstorable(message);
-      return noteRefused(this, entry);
-    }
-    advanceEntry(this, entry, { type: 'store.asked' });
-    this.account.inbox.noteStored();
-    this.effects.push({ type: 'store', request: this.#ask({ type: 'store', entry }), message });
   }
 
   dropUnstorable(message: unknown): void {
     this.effects.push({ type: 'drop', message, rule: 'XEP-0160 §3: it is of no use later' });
   }
 
-  /** Repeats a request, if it is one to store a message. */
-  storeAgain(request: number): void {
-    const { requests, inbox } = this.account;
-    const asked = requests.get(request);
-    if (asked === undefined || 'session' in asked) return;
-    const { message, had }: Omit<AsideRequest, 'type'> = asked.type === 'store' ? asked.entry : asked;
-    this.endTimer(retryTimerOf(request));
-    requests.delete(request);
-    if (message === undefined) return;
-    inbox.noteStored();
-    this.effects.push({ type: 'store', request: this.#ask(asked), message, ...(had && { had }) });
-  }
-
-  /** The sessions may have read the store before it got such a message. */
-  offerStored(): void {
-    for (const each of this.account.resources.values()) noteSession(this, each, { type: 'messages.stored' });
-  }
-
-  prepareRedelivery(entry: MessageEntry, isOutdated: boolean): boolean {
-    const { message } = entry;
-    entry.isDelayed = true;
-    if (!isOutdated) return true;
-    this.effects.push({ type: 'drop', message, rule: 'XEP-0198 §5: it was for the moment, and for who has gone' });
-    return false;
-  }
-
-  createCopies(entry: MessageEntry, chosen: readonly SessionRecord[]): readonly MessageCopy[] {
-    return chosen.map((session) => this.createCopy(entry, session, entry.isDelayed));
-  }
-
-  createDelayedCopies(entry: MessageEntry, chosen: readonly SessionRecord[]): readonly MessageCopy[] {
-    return chosen.map((session) => this.createCopy(entry, session, true));
-  }
-
-  createCopy(entry: MessageEntry, session: SessionRecord, isDelayed: boolean, mark?: number): MessageCopy {
-    const copy: MessageCopy = {
-      entry,
-      session,
-      isDelayed,
-      mark,
-      receipt: (isReceived) => noteCopy(this, copy, { type: 'copy.settled', isReceived }),
-    };
-    return copy;
-  }
-
-  write(session: SessionRecord, copy: MessageCopy): void {
-    if (session.isDraining) return settleCopy(this, copy, false);
-    const { resourcepart: resource, senders, traits } = copy.entry;
-    const { message = copy.entry.message } = copy;
-    if (session.early !== undefined) {
-      const arrival = { senders, traits, ...(resource !== undefined && { resource }) };
-      recordEarly(session, { message, arrival }, 1, copy.entry);
+  writeCopy(copy: Copy): void {
+    const [session, { message }] = [copy.reader.session as SessionRecord, copy.entry as MessageEntry];
+    const number = this.writeNumbered(session, message, copy.reason === 'earlier' || copy.repeats > 0);
+    if (this.awaitsReceipt(session)) return void session.sent.push({ number, copy });
+    const { traits, text, position } = copy.entry;
+    if (traits.isStorable && text === 'safe') {
+      const page = this.pages.get(session) ?? [];
+      this.pages.set(session, page);
+      page.push(position);
     }
-    const number = this.writeNumbered(session, message, copy.isDelayed);
-    if (session.acknowledges) session.queue.push({ number, copy });
-    else copy.receipt?.(true);
+    this.receive(copy, 'copy.confirmed');
   }
 
-  writeStored(session: SessionRecord, stored: StoredMessage & { readonly message: unknown }, mark: number): 'written' {
-    recordEarly(session, { message: stored.message }, 1);
-    const number = this.writeNumbered(session, stored.message, true);
-    if (session.acknowledges) session.queue.push({ number, stored: { sequence: stored.sequence, mark } });
-    return 'written';
+  protected awaitsReceipt(session: SessionRecord): boolean {
+    return session.acknowledges;
   }
 
-  writeAgain(session: SessionRecord, { message: written }: EarlyMessage<WrittenMessage>): number {
-    recordEarly(session, written, 1);
-    const number = this.writeNumbered(session, written.message, true);
-    return session.acknowledges ? number : 0;
-  }
-
-  requeueEarly({ account }: SessionRecord, early: EarlyMessage<WrittenMessage>): void {
-    const [{ position, receivers }, { message, arrival = fromStore }] = [early, early.message];
-    const resourcepart = early.message.arrival?.resource;
-    const entry = new MessageEntry(account, position, message, { ...arrival, resourcepart, receivers });
-    entry.isRedirected = early.isRedirected === true;
-    advanceEntry(this, account.inbox.add(entry), { type: 'copy.lost' });
+  protected receive(copy: Copy, type: 'copy.acknowledged' | 'copy.confirmed'): void {
+    if (!copy.entry.traits.isStorable) (copy.entry as MessageEntry).isReceived = true;
+    this.note({ type, copy });
   }
 
   protected writeNumbered(session: SessionRecord, message: unknown, isDelayed: boolean): number {
@@ -210,7 +112,7 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
     if (!session.acknowledges) session.received = number;
     else if (number - session.received > this.account.settings.queueLimit) this.dismiss(session);
     else this.requestAck(session);
-    if (this.#isFull(session)) advanceDelivery(this, session, { type: 'socket.congested' });
+    if (this.#isFull(session)) noteSocket(this, session, { type: 'window.filled' });
     return number;
   }
 
@@ -222,30 +124,26 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
   acknowledge(session: SessionRecord, upTo: number): void {
     const wasFull = this.#isFull(session);
     session.received = upTo;
-    this.conclude(session, upTo, true);
-    if (!wasFull || this.#isFull(session)) return;
-    noteDrained(this, session);
-    if (this.#isFull(session)) advanceDelivery(this, session, { type: 'socket.congested' });
+    const end = session.sent.findIndex(({ number }) => number > upTo);
+    for (const { copy } of session.sent.splice(0, end === -1 ? Infinity : end)) this.receive(copy, 'copy.acknowledged');
+    if (wasFull && !this.#isFull(session)) noteSocket(this, session, { type: 'socket.drained' });
   }
 
-  /** Opens the window and releases the page up to a `write` that the client has read. */
+  /** Opens the window up to a `write` that the client has read. */
   noteRead(session: SessionRecord, upTo: number): void {
     const wasFull = this.#isFull(session);
     session.read = upTo;
-    if (wasFull && !this.#isFull(session)) noteSession(this, session, { type: 'socket.drained' });
-    // Held messages that are older than the stored ones may have filled the window again.
-    if (this.#isFull(session)) noteSession(this, session, { type: 'window.filled' });
-    this.#releaseReadPage(session);
+    if (wasFull && !this.#isFull(session)) noteSocket(this, session, { type: 'socket.drained' });
   }
 
-  #releaseReadPage(session: SessionRecord): void {
-    const page = session.read > session.received ? session.queue.findLast((each) => 'removal' in each) : undefined;
-    if (page !== undefined && page.number <= session.read)
-      this.steps.defer(() => noteSession(this, session, { type: 'page.read' }));
-  }
-
-  sizeOf(): number {
-    return 1;
+  settled(): void {
+    const { readers, eligible } = this.account.log;
+    if (eligible.length === 0) this.note({ type: 'save.wanted' });
+    for (const { session, unsentSize } of readers) {
+      // A slow store gets twice the room of a slow client.
+      const limit = ((session as SessionRecord).canWrite ? 2 : 1) * this.account.settings.queueLimit;
+      if (unsentSize > limit) this.dismiss(session as SessionRecord);
+    }
   }
 
   requestAck(session: SessionRecord): void {
@@ -260,60 +158,11 @@ export class EffectCollector extends DefaultPorts implements AccountHost<undefin
     });
   }
 
-  readStored(session: SessionRecord, read: Read): void {
-    const request = this.#ask({ type: 'load', session, read });
-    const { pageSize, window } = this.account.settings;
-    this.effects.push({ type: 'load', request, after: session.cursor.seen, limit: Math.min(pageSize, window) });
-  }
-
-  awaitReceipt(session: SessionRecord, removal: Removal): void {
-    const { received, written, login, queue } = session;
-    if (received === written && !login.hasTag('awaitsAck')) takeReceipt(this, session, removal, true);
-    else queue.push({ number: written, removal });
-    this.#releaseReadPage(session);
-    // Each write brings at most one page, but a client can have empty pages read without end.
-    const pages = queue.filter((each) => 'removal' in each).length;
-    if (written - received + pages > 2 * this.account.settings.queueLimit) this.dismiss(session);
-  }
-
-  /** Tells what has waited for the writes up to a number whether they were received. */
-  conclude(session: SessionRecord, upTo: number, isReceived: boolean): void {
-    const end = session.queue.findIndex(({ number }) => number > upTo);
-    const concluded = session.queue.splice(0, end === -1 ? Infinity : end);
-    for (const each of concluded) {
-      if ('copy' in each) settleCopy(this, each.copy, isReceived);
-      else if ('stored' in each) settleStored(this, session, each.stored, isReceived);
-      else if ('removal' in each) takeReceipt(this, session, each.removal, isReceived);
-      else if (isReceived) recordReceiver(session, { position: each.origin });
-    }
-  }
-
-  removeStored(session: SessionRecord, removal: Removal): void {
-    const { upTo, ranges = prefix(upTo), isAside = false } = removal;
-    const request = this.#ask({ type: 'remove', session, removal });
-    const resource = session.resourcepart;
-    this.effects.push(isAside ? { type: 'setAside', request, ranges, resource } : { type: 'delete', request, ranges });
-  }
-
-  setAside({ message }: MessageEntry, had: readonly string[]): true {
-    this.effects.push({ type: 'store', request: this.#ask({ type: 'aside', message, had }), message, had });
-    return true;
-  }
-
-  #ask(request: Request): number {
-    const { account } = this;
-    account.requests.set((account.lastRequest += 1), request);
-    return account.lastRequest;
-  }
-
   startTimer(session: SessionRecord, kind: TimerKind): void {
     if (isLoginTimer(kind)) return this.beginTimer(timerOf(session, kind), loginDelayOf(session, kind));
     const { settings } = this.account;
     const name = kind === 'formerTimeout' ? 'drainTimeout' : kind;
-    const delayMs =
-      fixedTimers.get(name)?.delayMs
-      ?? (name === 'drainTimeout' || name === 'resumptionTimeout' ? settings[name] : delayOf(name, this.limits));
-    this.beginTimer(timerOf(session, kind), delayMs);
+    this.beginTimer(timerOf(session, kind), fixedTimers.get(name)?.delayMs ?? settings[name as 'drainTimeout']);
   }
 
   beginTimer(timer: string, delayMs: number): void {

@@ -4,22 +4,14 @@
 import { acceptAgain, acceptMessage, acceptStanza, takeArchived } from '../inbox/accept.ts';
 import type { RangeSet } from '../inbox/range-set.ts';
 import { acknowledgeCopy, confirmCopy, endLogin, noteSignOfLife, removeFetched, trust } from '../inbox/receipts.ts';
-import { bindReader, closeReader, expireReader, loseCopy, noteFilterChanged } from '../inbox/sessions.ts';
-import { beginFetching, noteSessionChanged, repeatLogin, returnCopy } from '../inbox/sessions.ts';
+import { closeReader, expireReader, loseCopy } from '../inbox/sessions.ts';
+import { beginFetching, noteSessionChanged, returnCopy } from '../inbox/sessions.ts';
 import { settle } from '../inbox/settle.ts';
 import type { Copy, Entry, Inbox, InboxTimer, Reader, ReaderTimer, Save, Session } from '../inbox/state.ts';
-import { advanceReader } from '../inbox/steps.ts';
 import { expireInbox, hasten, loseText, takeSaved, takeTexts } from '../inbox/storage.ts';
 import { pump } from '../inbox/writer.ts';
 import type { Reach } from '../whether.ts';
-import type { SessionBase } from './session-base.ts';
-
-/** How a connection has ended: with a closing tag or a FIN, with a reset, or without any sign. */
-export type LineEnd = 'orderly' | 'reset' | 'silence';
-
-/** A session as each host keeps it. */
-export type LogSession = Session
-  & Pick<SessionBase<never, never>, 'reader' | 'login' | 'presence' | 'route' | 'lineEnd' | 'followed'>;
+import type { Session as BoundSession } from './contract.ts';
 
 export type LogEvent =
   /** `acceptMessage` and `acceptAgain` answer whether they have taken the stanza. */
@@ -36,8 +28,8 @@ export type LogEvent =
   /** These have expired, or were removed. */
   | { readonly type: 'texts.lost'; readonly positions: Iterable<number> }
   | { readonly type: 'timer.expired'; readonly timer: InboxTimer | ReaderTimer; readonly reader?: Reader | undefined }
-  /** `element.received` is a sign of life, and `request.received` a request other than a ping. */
-  | { readonly type: 'element.received' | 'request.received' | 'filter.changed'; readonly reader: Reader }
+  /** A sign of life. */
+  | { readonly type: 'element.received'; readonly reader: Reader }
   /** `fetch.requested` answers with the positions that the client sees (XEP-0013). */
   | { readonly type: 'fetch.requested'; readonly reader: Reader }
   | { readonly type: 'fetch.removed'; readonly reader: Reader; readonly positions: Iterable<number> }
@@ -76,10 +68,6 @@ export function takeLogEvent(log: Inbox, event: LogEvent): boolean | RangeSet | 
       return expireReader(event.reader, event.timer as ReaderTimer);
     case 'element.received':
       return noteSignOfLife(event.reader);
-    case 'request.received':
-      return advanceReader(event.reader, { type: event.type });
-    case 'filter.changed':
-      return noteFilterChanged(event.reader);
     case 'fetch.requested':
       return beginFetching(event.reader);
     case 'fetch.removed':
@@ -87,30 +75,6 @@ export function takeLogEvent(log: Inbox, event: LogEvent): boolean | RangeSet | 
     case 'log.unblocked':
       return;
   }
-}
-
-/** @param isInDoubt the client has bound by an iq, and may be deaf until its login is over */
-export function joinLog(log: Inbox, session: LogSession, isInDoubt: boolean): void {
-  session.reader = bindReader(log, session, isInDoubt);
-}
-
-/** Follows a step of a session's login machine.
- *  @param before its state before the event */
-export function followLogin({ reader, login }: LogSession, before: LogSession['login'], cause: string): void {
-  if (reader === undefined || login === before) return;
-  if (cause === 'session.requested') return repeatLogin(reader);
-  // A client that has spoken hears its messages, so only a silent end of its line takes them back.
-  reader.isListening =
-    !(login.hasTag('complete') ? before : login).hasTag('awaitsElement') && !before.hasTag('awaitsAck');
-  // The end of the line decides about a login whose session has ended.
-  if (!login.hasTag('complete') || cause === 'session.ended') return;
-  if (before.hasTag('awaitsAck')) trust(reader);
-  else endLogin(reader);
-}
-
-/** A client has acknowledged something, and so has read all that was written before `<enabled/>`. */
-export function followAcknowledgement({ reader, login }: LogSession): void {
-  if (reader !== undefined && !login.hasTag('awaitsAck')) trust(reader);
 }
 
 /** Writes the presence and iq that wait for a session whose route has begun to drain. */
@@ -122,7 +86,7 @@ export function flush(reader: Reader): void {
 /** Tells a log what has changed in its sessions, and has it write all that is due. Each step ends with this. */
 export function settleLog(log: Inbox): void {
   for (const reader of log.readers) {
-    const session = reader.session as LogSession;
+    const session = reader.session as BoundSession;
     const { presence, route, isStalled, followed } = session;
     if (followed?.presence !== presence || followed.route !== route || followed.isStalled !== isStalled) {
       session.followed = { presence, route, isStalled };
@@ -131,6 +95,7 @@ export function settleLog(log: Inbox): void {
     const end = reader.state.hasTag('ended') && session.isClosed ? session.lineEnd : undefined;
     if (end === undefined) continue;
     if (end === 'orderly') trust(reader);
+    // A client that has spoken hears its messages, so only a silent end of its line takes them back.
     else if (end === 'reset' && reader.isListening) endLogin(reader);
     closeReader(reader, end === 'silence');
   }

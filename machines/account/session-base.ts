@@ -1,30 +1,29 @@
 /** What every host keeps of a session: the states of its machines, and what these mean. Only the steps of its account
- *  change them. Not here: its names, queues and cursor, which each host adds. @module */
+ *  change them. Not here: its names and queues, which each host adds. @module */
 import type { Reader } from '../inbox/state.ts';
 import { lags } from '../inbox/writer.ts';
-import { stepDelivery } from '../messages/delivery.ts';
-import type { Parcel } from '../messages/entry.ts';
-import type { EarlyMessages } from '../messages/host.ts';
-import { stepLogin } from '../messages/login.ts';
-import { stepReceiver } from '../messages/receiver.ts';
-import type { SocketQueue } from '../messages/sessions/socket-queue.ts';
 import { ResourceRecord } from '../resource/record.ts';
+import { stepDelivery } from '../sessions/delivery.ts';
+import { stepLogin } from '../sessions/login.ts';
+import type { Parcel, SocketQueue } from '../sessions/socket-queue.ts';
 
-/** @typeParam Written what the host remembers of an early message */
-export abstract class SessionBase<P extends Parcel, Written> extends ResourceRecord {
+/** How a connection has ended: with a closing tag or a FIN, with a reset, or without any sign. */
+export type LineEnd = 'orderly' | 'reset' | 'silence';
+
+export abstract class SessionBase<P extends Parcel> extends ResourceRecord {
   delivery = stepDelivery.initial;
-  receiver = stepReceiver.initial;
   login = stepLogin.initial;
-  early: EarlyMessages<Written> | undefined;
+  /** From the server's last features to the client's request to bind. */
+  roundTripMs = 0;
   /** What its transport has yet to confirm. Made when it is first needed, since most clients acknowledge. */
   socket: SocketQueue<P> | undefined;
 
-  /** Where the account's inbox is a log: its view of that, and its states when the log last looked (log.ts). */
+  /** Its view of the account's log, and its states when the log last looked (log.ts). */
   reader: Reader | undefined;
   followed: Pick<this, 'presence' | 'route' | 'isStalled'> | undefined;
 
   /** How its connection has ended, once no receipt can come any more. It counts when the route has closed. */
-  abstract readonly lineEnd: 'orderly' | 'reset' | 'silence' | undefined;
+  abstract readonly lineEnd: LineEnd | undefined;
   /** Its client acknowledges what it gets (XEP-0198). */
   abstract readonly acknowledges: boolean;
   /** Its stream is lost, and may be resumed. */
@@ -34,9 +33,13 @@ export abstract class SessionBase<P extends Parcel, Written> extends ResourceRec
     return this.route.hasTag('closed');
   }
 
+  get isLoggingIn(): boolean {
+    return !this.login.hasTag('complete');
+  }
+
   /** Neither its delivery machine nor its login machine holds stanzas back. */
   get canWrite(): boolean {
-    return !this.delivery.hasTag('holdsBack') && (this.early === undefined || !this.login.hasTag('holdsBack'));
+    return !this.isCongested && !this.login.hasTag('holdsBack');
   }
 
   /** A new stanza would have to wait. */
@@ -46,12 +49,12 @@ export abstract class SessionBase<P extends Parcel, Written> extends ResourceRec
 
   /** It is in the wait of DESIGN D17. */
   get isWaiting(): boolean {
-    return (this.reader?.state ?? this.delivery).hasTag('waiting');
+    return this.reader?.state.hasTag('waiting') === true;
   }
 
   /** The delivery machine knows that its socket takes no more. */
   get isCongested(): boolean {
-    return this.delivery.hasTag('congested') || this.delivery.context.isCongested;
+    return this.delivery.hasTag('congested');
   }
 
   /** A full socket would begin to hold its stanzas back. */
@@ -66,15 +69,5 @@ export abstract class SessionBase<P extends Parcel, Written> extends ResourceRec
 
   get isStalled(): boolean {
     return this.socket?.stall.hasTag('stalled') === true;
-  }
-
-  /** Its client seems to read nothing: the session is detached, or its socket is stalled (decision 0045). */
-  get isAway(): boolean {
-    return this.isDetached || this.isStalled;
-  }
-
-  /** Its transport confirms nothing by itself and is not known to be full, so what is written counts as received. */
-  get presumesReceipt(): boolean {
-    return this.socket?.confirms === false && !this.isCongested;
   }
 }

@@ -1,13 +1,13 @@
 /** The settings of an account: their defaults, and their limits. @module */
 import { defaultDelay } from '../engine/delays.ts';
-import { deliveryMachine } from '../messages/delivery.ts';
+import { readerMachine } from '../inbox/reader.ts';
 import { MAX_DELAY_MS } from '../resource/clock.ts';
 import { resourceDelays } from '../resource/timers.ts';
 import type { AccountSettings } from './api.ts';
 
 const defaults: AccountSettings = {
   ...resourceDelays,
-  offlineWait: defaultDelay(deliveryMachine, 'offlineWait'),
+  offlineWait: defaultDelay(readerMachine, 'offlineWait'),
   pageSize: 100,
   queueLimit: 10_000,
   window: 100,

@@ -1,10 +1,10 @@
 /** Refuses an event whose fields would corrupt an account's state, with the name of the field. Not here: the fields of
  *  a resource's events (machines/resource/run.ts). @module */
 import type { LedgerRecord } from '../inbox/needs.ts';
-import type { Ranges } from '../messages/ranges.ts';
+import type { Ranges } from '../inbox/ranges.ts';
 import type { Table } from '../resource/rules.ts';
 import type { AccountEvent, AccountStoredMessage } from './api.ts';
-import { STORED_HEAD } from './with-log/positions.ts';
+import { STORED_HEAD } from './positions.ts';
 
 const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
 const isDuration = (value: unknown): boolean => Number.isFinite(value) && (value as number) >= 0;
@@ -86,8 +86,8 @@ const fieldsWithLog: typeof fields & Record<'ledger.loaded', Readonly<Record<str
 export const eventTypes = ({ entries }: Table): string[] => [...new Set(Object.keys({ ...fields, ...entries }))];
 
 /** @throws TypeError for what is not an event of an account */
-export function checkEvent(event: AccountEvent, { entries }: Table, hasLog = false): void {
-  const known = hasLog ? fieldsWithLog : fields;
+export function checkEvent(event: AccountEvent, { entries }: Table): void {
+  const known = fieldsWithLog;
   const type = (event as AccountEvent | undefined)?.type;
   if (type === undefined || !(Object.hasOwn(known, type) || Object.hasOwn(entries, type)))
     throw new TypeError(`An account has no event of the type '${String(type)}'.`);

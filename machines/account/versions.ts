@@ -5,8 +5,6 @@ import { VERSION, plain, saveResource } from '../resource/saved.ts';
 import type { AccountEvent, AccountSession, AccountState } from './api.ts';
 import { AccountDraft } from './draft.ts';
 import type { AccountRecord, SessionRecord } from './records.ts';
-import { LogDraft } from './with-log/draft.ts';
-import { hasLog } from './with-log/saved.ts';
 
 /** Up to so many messages, requests and rooms, saving is as cheap as the getters. */
 const SMALL = 16;
@@ -28,10 +26,8 @@ interface Version {
 
 const versions = new WeakMap<AccountState, Version>();
 
-export const draftOf = (state: AccountState): AccountDraft => new (hasLog(state) ? LogDraft : AccountDraft)(state);
-
 function replay(log: Log): AccountDraft {
-  const [draft, events] = [draftOf(log.base), [] as AccountEvent[]];
+  const [draft, events] = [new AccountDraft(log.base), [] as AccountEvent[]];
   for (let each: Log | undefined = log; each !== undefined; each = each.earlier) events.push(each.event);
   for (const event of events.reverse()) draft.step(event);
   return draft;
@@ -40,7 +36,7 @@ function replay(log: Log): AccountDraft {
 /** The account of a state, for one step to change. */
 export function checkOut(state: AccountState): AccountDraft {
   const version = versions.get(state);
-  if (version === undefined) return draftOf(state);
+  if (version === undefined) return new AccountDraft(state);
   const { draft = replay(version.log) } = version;
   version.draft = undefined;
   return draft;
@@ -65,10 +61,9 @@ export function commit(before: AccountState, draft: AccountDraft, event: Account
 const savedOf = (version: Version) => (): AccountState =>
   (version.saved ??= (version.draft ?? replay(version.log)).toState());
 
-function sizeOf({ inbox, log, requests, sessions }: AccountRecord): number {
-  let size = inbox.size + inbox.waiting.length + requests.size + (log?.entries.size ?? 0);
-  for (const { queue, visits, early } of sessions.values())
-    size += queue.length + (visits?.size ?? 0) + (early?.messages.length ?? 0);
+function sizeOf({ log, sessions }: AccountRecord): number {
+  let size = log.entries.size;
+  for (const { visits } of sessions.values()) size += visits?.size ?? 0;
   return size;
 }
 
@@ -83,7 +78,7 @@ function stateOf(account: AccountRecord, saved: () => AccountState, version: num
     sessionOf(session, () => saved().sessions[index] as AccountSession),
   );
   const known = { version, settings: account.settings, sessions };
-  return withGetters(known, ['timers', 'requests', 'messages', 'counts', ...(account.log ? ['log'] : [])], saved);
+  return withGetters(known, ['timers', 'requests', 'messages', 'counts', 'log'], saved);
 }
 
 /** What hosts read after each step takes no getter. */
@@ -94,9 +89,9 @@ function sessionOf(record: SessionRecord, saved: () => AccountSession): AccountS
     (visits?.size ?? 0) <= SMALL
       ? saveResource(record, account.table)
       : withGetters(lifecycles, ['visits', 'rooms'], () => saved().state);
-  const login = record.early === undefined ? [] : ['login'];
+  const login = record.isLoggingIn ? ['login'] : [];
   const read = record.read > record.received ? ['read'] : [];
-  const rest = ['delivery', 'receiver', ...login, 'cursor', 'written', 'received', ...read, 'queue', 'held'];
+  const rest = ['delivery', ...login, 'written', 'received', ...read];
   return withGetters({ session: id, resource: resourcepart, state }, rest, saved);
 }
 

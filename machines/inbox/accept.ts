@@ -1,6 +1,6 @@
 /** Appends stanzas to a log. A message that the archive is taking blocks only the later stanzas of its sender. Spec:
  *  RFC 6120 §10.1, RFC 6121 §8.5, XEP-0045 §7.5, DESIGN D3, D25, D33. @module */
-import { PositionQueue } from '../messages/order/position-queue.ts';
+import { PositionQueue } from './position-queue.ts';
 import type { Reach } from '../whether.ts';
 import { chosenIn } from '../which.ts';
 import { admits, holds } from './choice.ts';

@@ -1,7 +1,7 @@
 /** The sets of the ledger, which alone say who needs which message of an account. Spec: DESIGN D10, D33. Not here: how
  *  an event moves a position between them (message.ts), when they are saved (ledger.ts). @module */
 import { memoized } from '../engine/memoized-step.ts';
-import type { Ranges } from '../messages/ranges.ts';
+import type { Ranges } from './ranges.ts';
 import { stepMessage } from './message.ts';
 import type { MessageEvent } from './message.ts';
 import { RangeSet } from './range-set.ts';

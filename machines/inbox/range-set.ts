@@ -1,6 +1,6 @@
 /** A set of positive whole numbers that is changed in place. Time and memory grow with its ranges, and not with its
  *  members. @module */
-import type { Ranges } from '../messages/ranges.ts';
+import type { Ranges } from './ranges.ts';
 
 export class RangeSet {
   /** Ascending. A number is a member if an odd count of these is below it. */

@@ -1,7 +1,7 @@
 /** Ends a step of a log. An event only changes facts, and all that follows is derived here: who is chosen, what is
  *  written, and which texts may leave memory. Only a change of the sessions takes time for each message in memory.
  *  Spec: DESIGN D3, D10, D17, D33. @module */
-import { PositionQueue } from '../messages/order/position-queue.ts';
+import { PositionQueue } from './position-queue.ts';
 import { whetherToBare } from '../whether.ts';
 import { chosenIn } from '../which.ts';
 import { admits, findDue, isAvailable, isChosenFor, isDue, isForAddressee, isStored } from './choice.ts';

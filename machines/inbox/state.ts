@@ -4,8 +4,8 @@ import type { TimerEvent } from '../engine/step.ts';
 import type { Eligibility } from '../whether.ts';
 import type { PresenceView } from '../which.ts';
 import type { MessageType } from '../vocabulary.ts';
-import { PositionQueue } from '../messages/order/position-queue.ts';
-import type { Ranges } from '../messages/ranges.ts';
+import { PositionQueue } from './position-queue.ts';
+import type { Ranges } from './ranges.ts';
 import { stepLedger } from './ledger.ts';
 import { Needs } from './needs.ts';
 import type { LedgerRecord, LoadedLedger } from './needs.ts';
@@ -190,7 +190,7 @@ export interface Ports {
   returnToSender(entry: Entry): void;
   /** Reports set-aside messages, or a resourcepart's receipts, that the ledger has no room for. */
   gaveUp(inbox: Inbox, positions: RangeSet): void;
-  forgot(inbox: Inbox, resourcepart: string): void;
+  forgot?(inbox: Inbox, resourcepart: string): void;
   /** Answered by `expire`. */
   startTimer(subject: Inbox | Reader, timer: InboxTimer | ReaderTimer): void;
   cancelTimer(subject: Inbox | Reader, timer: InboxTimer | ReaderTimer): void;

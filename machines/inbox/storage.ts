@@ -45,7 +45,7 @@ function trim(inbox: Inbox): void {
     if (needs.had.size <= ports.limits.names) break;
     if (readers.some(({ session }) => session.resourcepart === name)) continue;
     needs.had.delete(name);
-    ports.forgot(inbox, name);
+    ports.forgot?.(inbox, name);
   }
   for (const room of ['event', 'invitation'] as const)
     needs.ofRooms[room] = needs.ofRooms[room].intersection(mayBeOpen);

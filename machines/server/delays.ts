@@ -2,8 +2,8 @@
 import type { AnyStateMachine } from 'xstate';
 import { defaultDelay } from '../engine/delays.ts';
 import { notificationMachine } from '../account/notification.ts';
-import { deliveryMachine } from '../messages/delivery.ts';
-import { loginMachine } from '../messages/login.ts';
+import { readerMachine } from '../inbox/reader.ts';
+import { loginMachine } from '../sessions/login.ts';
 import { acknowledgedMachine } from '../resource/acknowledged.ts';
 import { iqMachine } from '../resource/iq.ts';
 import { routeMachine } from '../route.ts';
@@ -19,7 +19,7 @@ const byName = <Name extends string>(machines: Readonly<Record<Name, AnyStateMac
 /** The server has one length for each name, so of several machines with that delay one gives it. */
 export const delayOwners = byName({
   pushDelay: notificationMachine,
-  offlineWait: deliveryMachine,
+  offlineWait: readerMachine,
   loginWait: loginMachine,
   loginTimeout: loginMachine,
   ackDelay: acknowledgedMachine,

@@ -1,7 +1,7 @@
 /** One user's calls of `delete` and `setAside`. The account hears of a failure at once, so that its next page needn't
  *  wait. The call is made again all the same, or the next login would get the messages twice. @module */
-import { union } from '../../machines/messages/ranges.ts';
-import type { Ranges } from '../../machines/messages/ranges.ts';
+import { union } from '../../machines/inbox/ranges.ts';
+import type { Ranges } from '../../machines/inbox/ranges.ts';
 import type { AccountsStore } from './api.ts';
 import type { StoreQueue } from './store-queue.ts';
 

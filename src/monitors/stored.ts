@@ -12,7 +12,7 @@ import { MOST_MESSAGES, storedFor } from './message-memory.ts';
 import type { Fault, Watch } from './monitor.ts';
 import { sessionsOf } from './sessions.ts';
 import type { Session, Sessions } from './sessions.ts';
-import { isDelivery, isReader, isReceiver, isRoute } from './tags.ts';
+import { isReader, isRoute } from './tags.ts';
 
 export class StoredArrive implements Watch {
   premises = 0;
@@ -42,16 +42,13 @@ export class StoredArrive implements Watch {
     this.#sessions.moved(transition);
     const { machine, of, from, to } = transition;
     if (machine === 'reader') return this.#noteReader(transition);
-    if (machine === 'receiver' && isReceiver(to, 'fetching')) this.#fetching.add(of);
-    else if (machine === 'delivery' && isDelivery(to, 'closed')) this.#fetching.delete(of);
-    if (from === to || (machine !== 'delivery' && machine !== 'presence')) return;
-    if (machine === 'delivery' && isDelivery(to, 'waiting')) this.#waiting.add(of);
-    else if (machine === 'delivery') this.#waiting.delete(of);
+    if (from === to || machine !== 'presence') return;
     this.#review(bareOf(of));
   }
 
   #noteReader({ of, from, to }: Transition): void {
     if (isReader(to, 'fetching')) this.#fetching.add(of);
+    else this.#fetching.delete(of);
     if (isReader(to, 'waiting')) this.#waiting.add(of);
     else this.#waiting.delete(of);
     if (from !== to) this.#review(bareOf(of));
@@ -88,7 +85,7 @@ export class StoredArrive implements Watch {
   #findsFetching(account: string): boolean {
     const found = this.#core
       .standing()
-      .find(({ jid = '', states }) => isReceiver(states['receiver'], 'fetching') && bareOf(jid) === account);
+      .find(({ jid = '', states }) => isReader(states['reader'], 'fetching') && bareOf(jid) === account);
     if (found?.jid !== undefined && !isRoute(found.states['route'], 'closed')) this.#fetching.add(found.jid);
     return found !== undefined;
   }

@@ -1,11 +1,9 @@
 /** What the monitors ask of the states in a transition, which are values and no snapshots. @module */
 import type { AnyStateMachine, TagsFrom } from 'xstate';
 import { nodesOf } from '../../machines/engine/interpreter.ts';
-import { deliveryMachine } from '../../machines/messages/delivery.ts';
 import { hasTag, pathOf } from '../../machines/engine/states.ts';
 import { readerMachine } from '../../machines/inbox/reader.ts';
-import { loginMachine } from '../../machines/messages/login.ts';
-import { receiverMachine } from '../../machines/messages/receiver.ts';
+import { loginMachine } from '../../machines/sessions/login.ts';
 import { routeMachine } from '../../machines/route.ts';
 import { sessionMachine } from '../../machines/session.ts';
 
@@ -19,7 +17,5 @@ function tagsOf<M extends AnyStateMachine>(machine: M) {
 
 export const isSession = tagsOf(sessionMachine);
 export const isRoute = tagsOf(routeMachine);
-export const isDelivery = tagsOf(deliveryMachine);
 export const isLogin = tagsOf(loginMachine);
-export const isReceiver = tagsOf(receiverMachine);
 export const isReader = tagsOf(readerMachine);

@@ -2,7 +2,7 @@
  *  gone stays in it as a hole, so whatever is counted or listed is a text within its ranges. Not here: what the
  *  requests mean (core/store/inbox-operations.ts). @module */
 import type { LedgerRecord, LoadedLedger } from '../../machines/inbox/needs.ts';
-import { includes, intersection, lastOf, union, type Ranges } from '../../machines/messages/ranges.ts';
+import { includes, intersection, lastOf, union, type Ranges } from '../../machines/inbox/ranges.ts';
 import type { LogMessage } from '../core/store/inbox-operations.ts';
 import type { OfflineMessage, OfflinePage, StoreOperations, StoreReply } from '../core/store/store.ts';
 import { pageOf } from './operations.ts';

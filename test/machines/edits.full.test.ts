@@ -159,7 +159,7 @@ test('with renamed states the proofs, the scenarios and the account pass', { tim
 
 test("a harmless new state takes its machine's file and npm run generate", { timeout: 900_000 }, async () => {
   using copy = new EditedCheckout();
-  copy.save('machines/messages/login.ts', ...equalLoginState);
+  copy.save('machines/sessions/login.ts', ...equalLoginState);
   expect(await copy.run('npm run generate')).toEqual(passed);
   expect(await copy.run('npm test -- machines/golden.test docs/generate.test')).toEqual(passed);
 });

@@ -1,6 +1,6 @@
 /** Ranges of sequence numbers agree with plain sets, for all pairs of sets of five numbers. @module */
 import { expect, test } from 'vitest';
-import { includes, intersection, union, without } from '../../machines/messages/ranges.ts';
+import { includes, intersection, union, without } from '../../machines/inbox/ranges.ts';
 
 const numbers = [1, 2, 3, 4, 5];
 const sets = Array.from({ length: 32 }, (_, bits) => numbers.filter((number) => bits & (1 << (number - 1))));

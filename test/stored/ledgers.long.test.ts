@@ -3,7 +3,7 @@
 import { cpSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { includes } from '../../machines/messages/ranges.ts';
+import { includes } from '../../machines/inbox/ranges.ts';
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { Store } from '../../src/core/store/store.ts';
 import { conversionOfAll } from '../../src/stores/ledger-sql.ts';

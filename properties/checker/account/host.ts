@@ -1,9 +1,9 @@
 /** The host of an explored account during one move: it hands events to the step, and carries out the effects in a copy
  *  of the world. Not here: which moves there are (options.ts), what must hold (judge.ts, goodbyes.ts). @module */
-import type { LogAccountEffect } from '../../../machines/account/with-log/api.ts';
+import type { LogAccountEffect } from '../../../machines/account/log-api.ts';
 import type { AccountEffect, AccountEvent, AccountStep } from '../../../machines/index.ts';
 import { isLogChosen } from '../../../machines/inbox/option.ts';
-import type { Ranges } from '../../../machines/messages/ranges.ts';
+import type { Ranges } from '../../../machines/inbox/ranges.ts';
 import { GoodbyeJudge } from './goodbyes.ts';
 import { Judge } from './judge.ts';
 import type { Verdict } from './judge.ts';

@@ -2,14 +2,14 @@
  *  makes. It holds for a store that doesn't fail, and logins without an iq. Not here: the world around
  *  the account (renumber.ts), the clock and the numbers of requests (counters.ts). @module */
 import { hasTag } from '../../../machines/engine/states.ts';
-import { deliveryMachine } from '../../../machines/messages/delivery.ts';
+import { deliveryMachine } from '../../../machines/sessions/delivery.ts';
 import { stepReceiver } from '../../../machines/messages/receiver.ts';
 import { presenceMachine } from '../../../machines/presence.ts';
 import type { Saved } from '../../../machines/account/saved.ts';
 import { AVAILABLE } from '../../../machines/messages/entry.ts';
 import type { Removal } from '../../../machines/messages/host.ts';
-import { prefix, union } from '../../../machines/messages/ranges.ts';
-import type { Ranges } from '../../../machines/messages/ranges.ts';
+import { prefix, union } from '../../../machines/inbox/ranges.ts';
+import type { Ranges } from '../../../machines/inbox/ranges.ts';
 
 type Session = Saved['sessions'][number];
 type Request = Saved['requests'][number];

@@ -4,8 +4,8 @@ import type { EffectCollector } from '../../../machines/account/host.ts';
 import type { MessageCopy, MessageEntry, SessionRecord } from '../../../machines/account/records.ts';
 import type { Parcel } from '../../../machines/messages/entry.ts';
 import type { Account, Host, Session } from '../../../machines/messages/host.ts';
-import { SocketQueue } from '../../../machines/messages/sessions/socket-queue.ts';
-import { stepStall } from '../../../machines/messages/stall.ts';
+import { SocketQueue } from '../../../machines/sessions/socket-queue.ts';
+import { stepStall } from '../../../machines/sessions/stall.ts';
 import { resolve } from '../../../machines/resource/saved.ts';
 
 interface SavedSocket {

@@ -12,11 +12,11 @@ import { AccountDraft } from '../../../machines/account/draft.ts';
 import type { ObserverOf } from '../../../machines/account/host.ts';
 import type { MessageCopy, SessionRecord } from '../../../machines/account/records.ts';
 import { initialAccount } from '../../../machines/account/step.ts';
-import type { LogAccountEvent } from '../../../machines/account/with-log/api.ts';
+import type { LogAccountEvent } from '../../../machines/account/log-api.ts';
 import { LogDraft } from '../../../machines/account/with-log/draft.ts';
-import { hasLog } from '../../../machines/account/with-log/saved.ts';
+import { hasLog } from '../../../machines/account/saved-log.ts';
 import type { Entry, Removal } from '../../../machines/messages/host.ts';
-import { SocketQueue } from '../../../machines/messages/sessions/socket-queue.ts';
+import { SocketQueue } from '../../../machines/sessions/socket-queue.ts';
 import { entryAt, loadServerPart, saveServerPart } from './server-part.ts';
 import type { ServerPart } from './server-part.ts';
 

@@ -1,7 +1,7 @@
 /** The store that `stepAccount` asks for, as a pure function. @module */
-import type { LogAccountEffect, LogAccountEvent, LogRequest } from '../../../machines/account/with-log/api.ts';
+import type { LogAccountEffect, LogAccountEvent, LogRequest } from '../../../machines/account/log-api.ts';
 import type { AccountEvent, AccountStoredMessage } from '../../../machines/index.ts';
-import type { Ranges } from '../../../machines/messages/ranges.ts';
+import type { Ranges } from '../../../machines/inbox/ranges.ts';
 
 export type StoreRequest<Message> = Extract<LogAccountEffect<Message>, { request: number }>;
 

@@ -1,7 +1,7 @@
 /** The delivery to one resource, alone: T3 and T4 for what is held back, T1.e for the wait. Spec: RFC 6120 §10.1,
  *  XEP-0160 §2, DESIGN D7, D8, D17. Not here: the held stanzas themselves, which the schedules of the core follow.
  *  @module */
-import type { DeliveryEvent } from '../../../machines/messages/delivery.ts';
+import type { DeliveryEvent } from '../../../machines/sessions/delivery.ts';
 import { checkAlone, due, endOf, nothing, timesOut } from './alone.ts';
 import type { Memory, Occurrence } from './alone.ts';
 

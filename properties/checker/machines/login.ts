@@ -1,6 +1,6 @@
 /** The end of one login, alone: how long messages wait, and what becomes of the early ones. Spec: RFC 3921 §3,
  *  XEP-0198 §4, DESIGN D22. Not here: the messages themselves, which the exploration of an account follows. @module */
-import type { LoginEvent } from '../../../machines/messages/login.ts';
+import type { LoginEvent } from '../../../machines/sessions/login.ts';
 import { checkAlone, due, timesOut } from './alone.ts';
 import type { Occurrence } from './alone.ts';
 

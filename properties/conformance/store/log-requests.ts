@@ -1,7 +1,7 @@
 /** Random requests for an account's log. Their positions are drawn as small numbers, and then fitted to the history.
  *  @module */
 import * as fc from 'fast-check';
-import { intersection, prefix, union, type Ranges } from '../../../machines/messages/ranges.ts';
+import { intersection, prefix, union, type Ranges } from '../../../machines/inbox/ranges.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { InboxOperations } from '../../../src/core/store/inbox-operations.ts';
 import type { SharedText } from '../../../src/core/store/shared-operations.ts';

@@ -1,6 +1,6 @@
 /** Where a store may differ from the model: in its numbers, in orders that mean nothing, and in what it may add or
  *  leave out. @module */
-import { union } from '../../../machines/messages/ranges.ts';
+import { union } from '../../../machines/inbox/ranges.ts';
 import { eventsOf } from '../../../src/core/store/event-operations.ts';
 import type { StoreOperation, StoreReply, StoreRequest } from '../../../src/core/store/store.ts';
 import { Numbers, type Side } from './numbers.ts';

@@ -8,7 +8,7 @@ import { settle } from '../../../machines/inbox/settle.ts';
 import { Entry, Inbox } from '../../../machines/inbox/state.ts';
 import type { Copy, Ports, Reader, Save, Session } from '../../../machines/inbox/state.ts';
 import { expireInbox, isIdle, loseText, takeSaved, takeTexts } from '../../../machines/inbox/storage.ts';
-import type { Ranges } from '../../../machines/messages/ranges.ts';
+import type { Ranges } from '../../../machines/inbox/ranges.ts';
 import { whetherToBare, whetherToFull } from '../../../machines/whether.ts';
 import { Failure } from './judge.ts';
 import { NAMES, PAGE, WINDOW } from './reference/protocol.ts';

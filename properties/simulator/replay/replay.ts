@@ -6,7 +6,7 @@ import type { AccountEffect, AccountEvent } from '../../../machines/account/api.
 import type { AccountRecord, SessionRecord } from '../../../machines/account/records.ts';
 import { save } from '../../../machines/account/saved.ts';
 import type { Removal } from '../../../machines/messages/host.ts';
-import { prefix } from '../../../machines/messages/ranges.ts';
+import { prefix } from '../../../machines/inbox/ranges.ts';
 import type { ResourceState } from '../../../machines/resource/api.ts';
 import { saveResource } from '../../../machines/resource/saved.ts';
 import type { Reach } from '../../../machines/whether.ts';

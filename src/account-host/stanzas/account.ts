@@ -1,7 +1,7 @@
 /** A user of the stanza host. Her sessions run on the whole server's table, in which presence goes to any address and a
  *  room is known by its join. A socket that tells what it has not sent stands in for acknowledgements. Spec: RFC 6121
  *  §4.6, XEP-0045 §7, DESIGN D7, D18. Not here: the stanzas of her effects (effects.ts). @module */
-import { noteSession, settleAccount } from '../../../machines/account/advance.ts';
+import { noteSocket as noteSession } from '../../../machines/account/advance.ts';
 import type { AccountEffect, AccountEvent } from '../../../machines/account/api.ts';
 import type { Performer } from '../../../machines/account/lifecycle.ts';
 import type { MessageCopy, MessageEntry, SessionRecord } from '../../../machines/account/records.ts';

@@ -1,15 +1,12 @@
 /** A user of the stanza host with the features that depend on delivery: carbons, deferred chat states, and the waking
  *  of devices. They use the ports of the rules in machines/, as the whole server's do. Spec: XEP-0280 §6, XEP-0352 §5,
  *  XEP-0357 §7. Not here: her sessions and sockets (account.ts). @module */
-import { noteSession, settleAccount } from '../../../machines/account/advance.ts';
 import type { AccountEffect, AccountEvent } from '../../../machines/account/api.ts';
 import type { Performer } from '../../../machines/account/lifecycle.ts';
 import type { MessageCopy, MessageEntry, SessionRecord, WrittenMessage } from '../../../machines/account/records.ts';
 import type { Parcel } from '../../../machines/messages/entry.ts';
 import type { EarlyMessage, Session } from '../../../machines/messages/host.ts';
 import type { StoredMessage } from '../../../machines/messages/offline/cursor.ts';
-import { chosenFor } from '../../../machines/messages/routing/choose.ts';
-import { recordEarly } from '../../../machines/messages/sessions/early.ts';
 import type { LifecycleEvent } from '../../../machines/resource/rules.ts';
 import type { XmlElement } from '../../../machines/stanzas/element.ts';
 import { whetherToBare, whetherToFull } from '../../../machines/whether.ts';

@@ -1,5 +1,5 @@
 /** The store of `createAccounts` in memory. @module */
-import { includes } from '../../../machines/messages/ranges.ts';
+import { includes } from '../../../machines/inbox/ranges.ts';
 import type { AccountsRecord, AccountsStore } from '../api.ts';
 import { settingsOf } from './options.ts';
 import type { AccountsStoreOptions } from './options.ts';

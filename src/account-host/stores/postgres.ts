@@ -1,6 +1,6 @@
 /** The store of `createAccounts` in the embedder's PostgreSQL database. Each change is one statement, so it needs no
  *  connection of its own. @module */
-import type { Ranges } from '../../../machines/messages/ranges.ts';
+import type { Ranges } from '../../../machines/inbox/ranges.ts';
 import { randomPrefix } from '../../hub/platform.ts';
 import { withoutTimeouts } from '../../hub/storage/postgres-timeouts.ts';
 import type { AccountsStore } from '../api.ts';

@@ -12,28 +12,32 @@ import { serialize } from '../xml/writer.ts';
 const MOST = 16;
 const TIME = 10_000;
 
+/** One message that comes as a stanza for each of several sessions. */
+export interface SharedMessage {
+  /** Its number in the archive, once it is archived. */
+  number?: number;
+  /** Its position in the log. */
+  position?: number;
+}
+
 /** One private message. */
-export interface PrivateMessage<Entry> {
+export interface PrivateMessage extends SharedMessage {
   readonly at: number;
   /** The resources for which a copy has arrived. */
   readonly resources: Set<string>;
-  /** The message's archive number, once it is archived. */
-  number?: number;
-  /** The places of its stanzas in the inbox. */
-  readonly entries: Entry[];
 }
 
 /** The latest private messages for one account. */
-export class RecentPrivateMessages<Entry> {
-  readonly recent = new Recent<PrivateMessage<Entry>>(MOST);
+export class RecentPrivateMessages {
+  readonly recent = new Recent<PrivateMessage>(MOST);
 
   /** Finds the message of which a stanza is a copy. A second stanza for the same resource is a new message. */
-  note(stanza: Element, resource: string, at: number): PrivateMessage<Entry> {
+  note(stanza: Element, resource: string, at: number): PrivateMessage {
     const key = serialize(readdressed(stanza, { to: '' }));
     const known = this.recent.get(key);
     const message =
       known === undefined || known.resources.has(resource) || at - known.at > TIME
-        ? { at, resources: new Set<string>(), entries: [] }
+        ? { at, resources: new Set<string>() }
         : known;
     message.resources.add(detached(resource));
     this.recent.set(key, message);

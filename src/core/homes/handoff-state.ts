@@ -3,7 +3,7 @@
  *  goodbyes stay beside them, so whatever is not written, or not read, ends as after a death. A release may add fields
  *  that can be missing; any other change, also to the states of a machine, takes a new `version` and goes on reading
  *  the last. Not here: how a home comes to rest (leaving.ts), goodbyes (recovery.ts). @module */
-import { noteAccount } from '../../../machines/account/advance.ts';
+import { noteLog } from '../../../machines/account/advance.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { acquire, release, rosterOf } from '../accounts/account.ts';
 import { lockoutSince } from '../accounts/lockout.ts';
@@ -22,14 +22,18 @@ import { roomsOf } from '../modules/rooms/service.ts';
 import { HANDOFF_KEY } from '../store/shards.ts';
 import type { Note } from '../store/shards.ts';
 import type { Task } from '../store/task.ts';
-import { abandonAccount, packAccount, unpackAccount } from './moved-account.ts';
+import { abandonFormer } from './former-account.ts';
+import type { FormerAccount } from './former-account.ts';
+import { abandonLog } from './moved-log.ts';
+import { packAccount, unpackAccount } from './moved-account.ts';
 import type { MovedAccount } from './moved-account.ts';
 import { packShard, unpackShard } from './moved-shard.ts';
 import type { MovedShard } from './moved-shard.ts';
 import { forgetRestored, isRemovalNote } from './removed-while-stopped.ts';
 import { withPortableXml } from '../xml/portable.ts';
 
-const version = 1;
+/** Version 1 differs only in its accounts (former-account.ts). */
+const version = 2;
 
 /** After so long without a home, people of other servers may have gone without anybody hearing of it. Sessions have
  *  their own time. */
@@ -56,7 +60,7 @@ interface OwnedState extends HandoffState {
 interface Restored {
   /** The accounts that have been locked out since, whose sessions are still to be ended. */
   readonly lockouts: ReadonlyMap<BareJid, Lockout>;
-  /** The notes of a server with another number of shards, which are still to be abandoned. */
+  /** The notes that are still to be abandoned: of a server with another number of shards, or with former sessions. */
   readonly unrestored: ReadonlySet<Note>;
 }
 
@@ -75,10 +79,10 @@ export function writeHandoffState(kernel: Kernel, notes: Notes): void {
         }),
       );
     });
-  noteReceived(kernel, notes);
+  noteReceived(kernel);
   write(kernel.config.domain as BareJid, () => ({ shard: packShard(kernel) }));
   for (const account of kernel.accounts.values())
-    if (account.resources.size > 0) write(account.jid, () => ({ account: packAccount(kernel, account) }));
+    if (account.resources.size > 0) write(account.jid, () => ({ account: packAccount(account) }));
   for (const [bare, pack] of roomsOf(kernel)?.moving() ?? []) write(bare, () => ({ room: pack() }));
 }
 
@@ -90,19 +94,22 @@ export function* restoreHandoffState(kernel: Kernel, { config }: Notes, all: rea
   const remove = ({ owner, key }: Note): Task<null> => askNode({ op: 'note.remove', shard: config.shard, owner, key });
   const states: OwnedState[] = [];
   const unrestored = new Set<Note>();
+  let hasOtherShards = false;
   for (const note of notes) {
     const state = attempt(kernel, note.owner, () => read(note));
-    if (state?.shards === config.shards) states.push(state);
-    else if (state !== undefined) unrestored.add(note);
+    if (state === undefined) continue;
+    hasOtherShards ||= state.shards !== config.shards;
+    if (state.shards === config.shards && (state.version === version || !state.account)) states.push(state);
+    else unrestored.add(note);
   }
-  if (unrestored.size > 0)
+  if (hasOtherShards)
     report(kernel, "What was in memory can't be taken to its next home, since the number of workers has changed");
   const accounts: Account[] = [];
   const lockouts = new Map<BareJid, Lockout>();
   function* load({ owner, account: moved, at }: OwnedState): Task {
     const account = yield* acquire(kernel, owner);
     accounts.push(account);
-    if (moved !== undefined && kernel.inboxes.keepsLogs) yield* loadLog(kernel, account);
+    if (moved !== undefined) yield* loadLog(kernel, account);
     if (moved?.roster !== undefined) yield* rosterOf(account);
     const lockout = yield* lockoutSince(owner, at);
     if (lockout !== undefined) lockouts.set(owner, lockout);
@@ -129,16 +136,16 @@ export function* abandonHandoffState(kernel: Kernel, { config }: Notes, note: No
   const { owner, key } = note;
   yield* askNode({ op: 'note.remove', shard: config.shard, owner, key });
   attempt(kernel, owner, () => {
-    const { account, at } = read(note);
-    if (account !== undefined) abandonAccount(kernel, account, at);
+    const { account, at, version: found } = read(note);
+    if (account === undefined) return;
+    if (found === version) abandonLog(kernel, account.log);
+    else abandonFormer(kernel, owner, account as unknown as FormerAccount, at);
   });
 }
 
 function read({ owner, text }: Note): OwnedState {
   const state = withPortableXml(JSON.parse(text) as HandoffState);
-  invariant(state.version === version && Number.isFinite(state.at), 'the handoff state is for this release');
-  // Only a session whose client acknowledges is handed over, and some saved states lack the flag.
-  for (const { session } of state.account?.resources ?? []) Object.assign(session.context, { isAcknowledged: true });
+  invariant([1, version].includes(state.version) && Number.isFinite(state.at), 'the handoff state is for this release');
   return { ...state, owner };
 }
 
@@ -160,7 +167,7 @@ function restore(kernel: Kernel, states: readonly OwnedState[], removals: readon
   });
   for (const state of states)
     attempt(kernel, state.owner, () => state.shard && unpackShard(kernel, state.shard, fresh.includes(state)));
-  for (const account of waiting) if (account !== undefined) noteAccount(kernel, account, { type: 'recovery.ended' });
+  for (const account of waiting) if (account !== undefined) noteLog(kernel, account, { type: 'log.unblocked' });
   for (const removal of removals) forgetRestored(kernel, removal);
 }
 

@@ -1,6 +1,7 @@
 /** What an inbox knows of a room's event beside its text, on its way to the next home. Not here: the message itself
- *  (moved-stanzas.ts, moved-account.ts). @module */
-import type { Entry, Resource } from '../state/resources.ts';
+ *  (moved-log.ts). @module */
+import type { MessageEntry } from '../messages/log/entry.ts';
+import type { Account, Resource } from '../state/resources.ts';
 import { invariant } from '../support/invariant.ts';
 
 export interface MovedEvent {
@@ -11,7 +12,7 @@ export interface MovedEvent {
 }
 
 /** @returns no fields for any other message */
-export function packEvent({ event, account }: Pick<Entry, 'event' | 'account'>): MovedEvent {
+export function packEvent(account: Account, { event }: MessageEntry): MovedEvent {
   if (event === undefined) return {};
   const { hasEnded, occupants } = event;
   const isLive = (session: Resource): boolean => account.resources.get(session.resourcepart) === session;
@@ -22,7 +23,7 @@ export function packEvent({ event, account }: Pick<Entry, 'event' | 'account'>):
 }
 
 /** @param resources the restored sessions of the entry's account */
-export function restoreEvent({ event }: Pick<Entry, 'event'>, moved: MovedEvent, resources: readonly Resource[]): void {
+export function restoreEvent({ event }: MessageEntry, moved: MovedEvent, resources: readonly Resource[]): void {
   if (event === undefined) return;
   if (moved.hasEnded === true) event.hasEnded = true;
   if (moved.occupants === undefined) return;

@@ -3,13 +3,13 @@
  *  (moved-session.ts). @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
-import { joinLog } from '../../../machines/account/log.ts';
 import { addCopy, setStage } from '../../../machines/inbox/copies.ts';
 import { RangeSet } from '../../../machines/inbox/range-set.ts';
+import { bindReader } from '../../../machines/inbox/sessions.ts';
 import type { Copy, Entry, Inbox, Reader, Traits } from '../../../machines/inbox/state.ts';
 import { advanceReader, noteUnsaved } from '../../../machines/inbox/steps.ts';
 import { sendersOf } from '../../../machines/inbox/senders.ts';
-import type { Ranges } from '../../../machines/messages/ranges.ts';
+import type { Ranges } from '../../../machines/inbox/ranges.ts';
 import { eventOriginOf } from '../messages/log/arrival.ts';
 import { awaitReceipt } from '../messages/log/copies.ts';
 import { MessageEntry, ParcelEntry, sessionOf } from '../messages/log/entry.ts';
@@ -23,7 +23,8 @@ import type { Account, Resource } from '../state/resources.ts';
 import { invariant } from '../support/invariant.ts';
 import { packEvent, restoreEvent } from './moved-event.ts';
 import type { MovedEvent } from './moved-event.ts';
-import type { MovedStanza, StanzaPacker, StanzaUnpacker } from './moved-stanzas.ts';
+import { packStanza } from './moved-stanzas.ts';
+import type { MovedStanza, StanzaUnpacker } from './moved-stanzas.ts';
 
 interface MovedCopy extends Pick<Copy, 'stage' | 'reason' | 'isCopied' | 'isSpare' | 'isFinal'> {
   readonly resourcepart: string;
@@ -57,14 +58,14 @@ export interface MovedLog {
   readonly entries: readonly MovedEntry[];
 }
 
-export function packLog(account: Account, log: Inbox, stanzas: StanzaPacker): MovedLog {
+export function packLog(account: Account, log: Inbox): MovedLog {
   const readers = log.readers.filter(({ session }) => account.resources.get(session.resourcepart) === session);
   const packEntry = (entry: Entry): MovedEntry => {
     const copies = entry.copies.filter(({ reader }) => readers.includes(reader)).map(packCopy);
     const text =
       entry instanceof MessageEntry
         ? { message: packMessage(account, log, entry) }
-        : { stanza: stanzas.pack((entry as ParcelEntry).parcel) };
+        : { stanza: packStanza((entry as ParcelEntry).parcel) };
     return { position: entry.position, copies, ...text };
   };
   return {
@@ -85,14 +86,14 @@ function packCopy(copy: Copy): MovedCopy {
 }
 
 function packMessage(account: Account, { needs }: Inbox, entry: MessageEntry): MovedMessage {
-  const { xml, at, address, archived, fate, traits, isReceived, position, event } = entry;
+  const { xml, at, address, archived, fate, traits, isReceived, position } = entry;
   const flags = {
     isOpen: needs.isOpen(position),
     isSaved: entry.text === 'safe',
     isStamped: entry.kind === kinds.stored,
   };
   const to = packJid(entry.to);
-  return { xml, at, address, archived, fate, traits, isReceived, to, ...flags, ...packEvent({ event, account }) };
+  return { xml, at, address, archived, fate, traits, isReceived, to, ...flags, ...packEvent(account, entry) };
 }
 
 /** Does all that can throw.
@@ -142,8 +143,8 @@ function messageOf(kernel: Kernel, moved: MovedMessage, resources: readonly Reso
 }
 
 function restoreReader(log: Inbox, session: Resource, { state, horizon, since, place, shown }: MovedReader): void {
-  joinLog(log, session, false);
-  const reader = Object.assign(session.reader as Reader, { horizon, since, place, shown: new RangeSet(shown) });
+  const reader = (session.reader = bindReader(log, session, false));
+  Object.assign(reader, { horizon, since, place, shown: new RangeSet(shown) });
   const event = state === 'fetching' ? 'fetch.requested' : 'message.due';
   if (state !== 'waiting') advanceReader(reader, { type: event });
 }
@@ -172,7 +173,7 @@ function awaitReceipts(kernel: Kernel, session: Resource, stanzas: StanzaUnpacke
 
 function redeliver(kernel: Kernel, { xml, to, at, hasEnded }: MovedMessage): void {
   const event = { hasEnded: hasEnded === true };
-  kernel.steps.defer(() => admitLost(kernel, parse(xml), unpackJid(to), at, { event }));
+  kernel.steps.defer(() => admitLost(kernel, parse(xml), unpackJid(to), at, event));
 }
 
 /** Decides again about the messages that the store lacks, when their sessions are not restored. */

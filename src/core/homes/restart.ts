@@ -34,7 +34,7 @@ export function retryRecovery(kernel: Kernel): void {
 /** Writes the last notes. A core that still waits for the store ends as in a crash: its state is not whole. */
 export function finish(kernel: Kernel, notes: Notes): void {
   if (kernel.requests > 0) return;
-  if (!kernel.shutdown.hasTag('moving')) return noteReceived(kernel, notes);
+  if (!kernel.shutdown.hasTag('moving')) return noteReceived(kernel);
   expireDrains(kernel);
   writeHandoffState(kernel, notes);
 }

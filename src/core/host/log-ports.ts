@@ -84,7 +84,7 @@ export class LogPorts implements Ports {
   secured(entry: MessageEntry): void {
     const { stanza, position, onSecured } = entry;
     if (stanza !== undefined && this.#account.log?.needs.isOpen(position) === true) announceStored(this.#kernel, entry);
-    if (entry.event !== undefined) eventNotesOf(this.#kernel).left({ account: this.#account });
+    if (entry.event !== undefined) eventNotesOf(this.#kernel).left(this.#account);
     onSecured?.();
   }
 
@@ -114,8 +114,6 @@ export class LogPorts implements Ports {
   gaveUp(_: Inbox, positions: RangeSet): void {
     this.#kernel.observers.onExpiry?.({ account: this.#account.jid, count: positions.size });
   }
-
-  forgot(): void {}
 
   startTimer(subject: Inbox | Reader, timer: InboxTimer | ReaderTimer): void {
     const [kernel, account, reader] = [this.#kernel, this.#account, subject instanceof Reader ? subject : undefined];

@@ -5,6 +5,10 @@ import { letGo } from '../accounts/account.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Account, Resource } from '../state/resources.ts';
 
+/** The characters that may wait for one session, and for all of a core before senders are slowed down. */
+const MOST_UNSENT = 4_194_304;
+const MOST_UNSENT_IN_ALL = 67_108_864;
+
 export function afterStep(kernel: Kernel, account: Account): void {
   const log = account.log as Inbox;
   if (account.hasReceivedStored) {
@@ -20,14 +24,14 @@ export function afterStep(kernel: Kernel, account: Account): void {
 /** Ends a session for which too much waits, and reads later from senders while too much waits for all. A session that
  *  waits for the store, and not for its client, may have twice as much. */
 function limitUnsent(kernel: Kernel, account: Account, { readers, texts }: Inbox): void {
-  const [{ inboxes, ports }, before] = [kernel, account.unsentLength];
+  const [{ inboxes }, before] = [kernel, account.unsentLength];
   account.unsentLength = 0;
   for (const { session, unsentSize } of readers) {
     account.unsentLength += unsentSize;
-    if (!session.isDraining && unsentSize > ports.limits.held * (texts.hasTag('asked') ? 2 : 1))
-      ports.dismiss(session as Resource);
+    if (!session.isDraining && unsentSize > MOST_UNSENT * (texts.hasTag('asked') ? 2 : 1))
+      kernel.dismiss(session as Resource, { condition: 'resource-constraint', text: 'Too much waits to be read' });
   }
-  inboxes.heldLength += account.unsentLength - before;
-  if (account.unsentLength > before && inboxes.heldLength > ports.limits.allHeld) ports.throttle(true);
-  else if (account.unsentLength < before && inboxes.heldLength <= ports.limits.allHeld / 2) ports.throttle(false);
+  inboxes.unsentLength += account.unsentLength - before;
+  if (account.unsentLength > before && inboxes.unsentLength > MOST_UNSENT_IN_ALL) kernel.throttle(true);
+  else if (account.unsentLength < before && inboxes.unsentLength <= MOST_UNSENT_IN_ALL / 2) kernel.throttle(false);
 }

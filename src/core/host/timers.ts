@@ -1,23 +1,21 @@
 /** The timers of a session's machines, as the core's own. @module */
-import type { TimerKind } from '../../../machines/account/lifecycle.ts';
-import { loginDelayOf } from '../../../machines/messages/sessions/early.ts';
-import { delayOf } from '../../../machines/messages/stored.ts';
+import type { TimerKind } from '../../../machines/account/contract.ts';
+import { loginDelayOf } from '../../../machines/account/logins.ts';
 import { fixedTimers } from '../../../machines/resource/timers.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { resumptionTimeOf } from '../sessions/resumption.ts';
 import type { Resource } from '../state/resources.ts';
 
 /** Saved traces have these names. */
-const names: Partial<Record<TimerKind, string>> = {
+const names: Partial<Record<string, string>> = {
   offlineWait: 'wait',
   offlineWaitLimit: 'wait-limit',
-  storeRetry: 'stored',
   drainTimeout: 'route',
   resumptionTimeout: 'session',
 };
 
 export const nameOf = ({ jid, generation }: Resource, timer: string): string =>
-  timer === 'formerTimeout' ? `farewell ${jid}` : `${names[timer as TimerKind] ?? timer} ${generation}`;
+  timer === 'formerTimeout' ? `farewell ${jid}` : `${names[timer] ?? timer} ${generation}`;
 
 function start(kernel: Kernel, session: Resource, timer: TimerKind, delayMs?: number): void {
   const expire = (): void => kernel.advance(session, { type: 'timer.expired', timer });
@@ -38,7 +36,7 @@ export function startTimer(kernel: Kernel, session: Resource, timer: TimerKind):
     case 'loginTimeout':
       return start(kernel, session, timer, loginDelayOf(session, timer));
     default:
-      return start(kernel, session, timer, fixedTimers.get(timer)?.delayMs ?? delayOf(timer, kernel.ports.limits));
+      return start(kernel, session, timer, fixedTimers.get(timer)?.delayMs);
   }
 }
 

@@ -58,6 +58,8 @@ export interface UnreceivedNote {
   /** Of those up to this number, only the ones that are `owed`. */
   readonly upTo?: number;
   readonly owed?: readonly number[];
+  /** The messages have their positions. Those of a note from release 0.10 or before have yet to be stored. */
+  readonly isInLog?: true;
 }
 
 /** An account whose inbox has a note (messages/unreceived.ts). */

@@ -8,7 +8,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import { whenScreenable } from './admission.ts';
 import { decisionOf } from './decision.ts';
 import { hasBeenStored, refuseUnstored } from './deliver.ts';
-import { eventLimitOf, noteKept, type Kept } from './offline.ts';
+import { eventLimitOf, type Kept } from './offline.ts';
 import { parseJid, type Jid } from '../stanzas/jid.ts';
 import { eventFor, type Publication } from '../stanzas/room-event.ts';
 import type { SharedText } from '../store/shared-operations.ts';
@@ -25,9 +25,9 @@ export function absentStorer(
 ): (accounts: BareJid[]) => Task {
   const settle = (account: BareJid, outcome: Kept): Task | undefined => {
     const [to, event] = [jidOf(account), eventFor(publication, account)];
-    if (outcome === 'stored') return hasBeenStored(kernel, event, to, undefined);
+    if (outcome === 'stored') return hasBeenStored(kernel, event, to);
     if (outcome === 'guarded') return whenScreenable(kernel, event, to, () => deliver(to));
-    return refuseUnstored(kernel, event, to, undefined, outcome);
+    return refuseUnstored(kernel, event, to, outcome);
   };
   const terms = { ...text, at: kernel.at, limit: eventLimitOf(kernel).limit };
   const batches = new BatchedRequests<BareJid, readonly Kept[], unknown>(kernel, {
@@ -42,7 +42,7 @@ export function absentStorer(
       kernel.observers.onDecision?.(
         decisionOf(kernel, eventFor(publication, account), jidOf(account), { reach: 'store' }),
       );
-      noteKept(kernel, account);
+      kernel.inboxes.kept += 1;
     }
     yield* batches.ask(accounts);
   };

@@ -1,9 +1,9 @@
 /** What the core makes of a message's content: whether it is stored, archived, or bound to a session. Spec: XEP-0160
  *  §3, XEP-0334. Not here: the table of what is for a person (machines/stanzas/content.ts). @module */
 import type { Element } from 'ltx';
-import type { MessageTraits } from '../../../machines/messages/entry.ts';
 import { isForTheMoment, isOfUser, isRoomEvent } from '../../../machines/stanzas/content.ts';
 import { noStoreRuleOf, routingTypeOf } from '../../../machines/stanzas/content.ts';
+import type { MessageTraits } from '../../../machines/vocabulary.ts';
 import { childIn } from '../stanzas/stanza.ts';
 import { NS } from '../xml/namespaces.ts';
 

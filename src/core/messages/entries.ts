@@ -1,10 +1,10 @@
 /** Finds the stanzas that enter an inbox as one message. Spec: XEP-0045 §7.5, XEP-0334 §4.3, DESIGN D11. Not here:
- *  how a message enters (host/inboxes.ts). @module */
+ *  how a message enters (log/arrival.ts). @module */
 import type { Element } from 'ltx';
 import { RecentPrivateMessages } from '../archive/private-messages.ts';
+import type { SharedMessage } from '../archive/private-messages.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import { parseJid, type Jid } from '../stanzas/jid.ts';
-import type { SharedMessage } from '../state/resources.ts';
 import { forbidsCopies, isPrivate } from '../../../machines/stanzas/carbons.ts';
 import { isStorable } from './content.ts';
 

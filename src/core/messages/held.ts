@@ -1,5 +1,5 @@
 /** Lets held stanzas go before their turn, for reasons of presence and privacy. Not here: what is held, and until when
- *  (machines/messages/order/held.ts). @module */
+ *  (machines/inbox/writer.ts). @module */
 import { parse } from 'ltx';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import { wake, write } from '../kernel/write.ts';

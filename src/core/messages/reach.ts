@@ -1,6 +1,6 @@
 /** Whether a message reaches a local address as things stand, and whether it goes to the store or the archive first.
  *  It only asks, and changes nothing. Spec: RFC 6121 §8.5, XEP-0016 §2. Not here: the table (machines/whether.ts), what
- *  follows from the answer (machines/messages/routing/decide.ts). @module */
+ *  follows from the answer (admission.ts). @module */
 import type { Element } from 'ltx';
 import { toNobody, whetherToBare, whetherToFull } from '../../../machines/whether.ts';
 import type { Reach } from '../../../machines/whether.ts';

@@ -3,7 +3,8 @@
  *  T15. Not here: that reading (../modules/rooms/subscriptions), direct messages (unreceived.ts). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
-import type { Entry } from '../state/resources.ts';
+import type { Account } from '../state/resources.ts';
+import type { MessageEntry } from './log/entry.ts';
 
 const TIMER = 'unreceived events';
 /** A note is brought up to date so long after a change. */
@@ -12,18 +13,14 @@ export const NOTE_PAUSE_MS = 500;
 /** By room, the number that its note has. */
 type Noted = Map<BareJid, number>;
 
-type Unsaved = Pick<Entry, 'event'> & { readonly traits: { readonly isStorable: boolean } };
-
 export class UnreceivedEvents {
   readonly #kernel: InboxHost;
-  readonly #askSockets: (account: BareJid) => void;
   readonly #noted = new Map<BareJid, Noted>();
   /** The accounts whose notes may name an event that has left. */
   readonly #stale = new Set<BareJid>();
 
-  constructor(kernel: InboxHost, askSockets: (account: BareJid) => void) {
+  constructor(kernel: InboxHost) {
     this.#kernel = kernel;
-    this.#askSockets = askSockets;
   }
 
   has(account: BareJid, room: BareJid): boolean {
@@ -35,7 +32,7 @@ export class UnreceivedEvents {
     return this.has(account, room) ? this.#noted.get(account) : undefined;
   }
 
-  entered({ account: { jid }, event, traits }: Unsaved & Pick<Entry, 'account'>): void {
+  entered({ jid }: Account, { event, traits }: MessageEntry): void {
     if (event?.number === undefined || !traits.isStorable || this.#kernel.notes === undefined) return;
     const noted = this.#noted.get(jid) ?? new Map<BareJid, number>();
     if ((noted.get(event.room) ?? Infinity) <= event.number) return this.#kernel.notes.ensure(noted, event.room);
@@ -44,7 +41,7 @@ export class UnreceivedEvents {
     this.#updateLater(jid);
   }
 
-  left({ account }: Pick<Entry, 'account'>): void {
+  left(account: Account): void {
     if (this.#noted.has(account.jid)) this.#updateLater(account.jid);
   }
 
@@ -54,8 +51,8 @@ export class UnreceivedEvents {
     for (const account of this.#stale) {
       const noted = this.#noted.get(account) ?? new Map<BareJid, number>();
       const oldest: Noted = new Map();
-      const { inbox, log } = this.#kernel.accounts.get(account) ?? {};
-      for (const { event, traits } of (log?.unsaved ?? inbox?.entries() ?? []) as Iterable<Unsaved>) {
+      const unsaved = this.#kernel.accounts.get(account)?.log?.unsaved ?? [];
+      for (const { event, traits } of unsaved as Iterable<MessageEntry>) {
         if (event?.number !== undefined && traits.isStorable)
           oldest.set(event.room, Math.min(event.number, oldest.get(event.room) ?? Infinity));
       }
@@ -69,12 +66,7 @@ export class UnreceivedEvents {
   #updateLater(account: BareJid): void {
     const isDue = this.#stale.size > 0;
     this.#stale.add(account);
-    if (isDue) return;
-    const update = (): void => {
-      for (const each of this.#stale) this.#askSockets(each);
-      this.update();
-    };
-    this.#kernel.startTimer(TIMER, '', update, NOTE_PAUSE_MS);
+    if (!isDue) this.#kernel.startTimer(TIMER, '', () => this.update(), NOTE_PAUSE_MS);
   }
 
   #note(account: BareJid, noted: Noted, room: BareJid, first: number | undefined): void {

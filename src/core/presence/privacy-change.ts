@@ -2,7 +2,6 @@
  *  shown it; the user is told likewise of others. Nobody remembers who was told what: it follows from subscriptions,
  *  directed presence and the filter, and is looked at before the change and after it (THEOREMS T6). Spec: XEP-0016
  *  §2.10, §2.11, XEP-0191 §3.3, §3.4. Not here: which changes there are (features/). @module */
-import { noteSession } from '../../../machines/account/advance.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { isSubscribed, isSubscriber, subscribersOf, subscriptionsOf } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';
@@ -44,11 +43,10 @@ export function changePrivacy(kernel: Kernel, account: Account, change: () => vo
   change();
   for (const view of before) {
     const after = viewOf(kernel, view.resource, concerned, tellers);
-    noteSession(kernel, view.resource, { type: 'filter.narrowed' });
+    kernel.advance(view.resource, { type: 'filter.changed' });
     tellOthers(kernel, view, after);
     tellUser(kernel, view, after);
     noteShown(kernel, view.resource);
-    noteSession(kernel, view.resource, { type: 'filter.widened' });
   }
   const isSeen = countSeers(kernel, account) > 0;
   if (isSeen || seers > 0) noteSeen(kernel, account, isSeen, seers, subscribers);

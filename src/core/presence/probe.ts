@@ -8,7 +8,7 @@ import { hasAsked, isApproved, isSubscriber } from '../accounts/contacts.ts';
 import { parseJid } from '../stanzas/jid.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { Kernel } from '../kernel/kernel.ts';
-import { isAnyComing } from '../messages/coming.ts';
+import { holdProbe, isAnyComing } from '../messages/coming.ts';
 import { NS } from '../xml/namespaces.ts';
 import { deliverPresence } from './deliver.ts';
 import { lastSeenOf, loadLastSeen } from './last-seen.ts';
@@ -22,20 +22,6 @@ import { StoreFailure } from '../store/task.ts';
 import type { Task } from '../store/task.ts';
 import { serialize } from '../xml/writer.ts';
 
-/** How much of what may be held back for an account a probe takes, in characters. */
-const LENGTH = 256;
-
-/** Holds a probe back, among the messages for an account. */
-export function holdProbe(kernel: Kernel, account: Account, from: Jid, to: Jid, id: string | undefined): void {
-  const sender = from.full ?? from.bare;
-  const probe = presence({ type: 'probe', from: sender, ...(id !== undefined && { id }) });
-  const answer = (): void =>
-    isAnyComing(account) ? kernel.inboxes.holdProbe(account, held) : kernel.run(answerProbe(kernel, from, to, id));
-  const position = account.inbox.nextPosition();
-  const held = { type: 'probe', position, length: LENGTH, senders: [sender], to, probe, answer } as const;
-  kernel.inboxes.holdProbe(account, held);
-}
-
 /** Answers a probe; an entity that may not know is told no more than that it is not subscribed. */
 export function* answerProbe(kernel: Kernel, from: Jid, to: Jid, id: string | undefined): Task {
   const account = yield* acquire(kernel, to.bare);
@@ -48,7 +34,7 @@ export function* answerProbe(kernel: Kernel, from: Jid, to: Jid, id: string | un
     if (seen.length === 0 && !isAllowed(kernel, account, 'other', from)) return; // XEP-0016 §2.14
     const mayKnow = isOwn || isSubscriber(roster, from.bare);
     // Who may not must not learn from the order of the answers that somebody is coming (THEOREMS T5).
-    if (mayKnow && isAnyComing(account)) return holdProbe(kernel, account, from, to, id);
+    if (mayKnow && holdProbe(account, () => kernel.run(answerProbe(kernel, from, to, id)))) return;
     const resource = to.resource === undefined ? undefined : account.resources.get(to.resource);
     const isKnown = resource !== undefined && isTold(resource, from) && isAllowed(kernel, resource, 'other', from);
     const standing = { hasAsked: hasAsked(roster, from.bare), isApproved: isApproved(roster, from.bare) };

@@ -1,5 +1,5 @@
 /** Tells a session's login machine what its client sends. Spec: RFC 3921 §3, DESIGN D22. Not here: the machine
- *  (machines/messages/login.ts), the answer to `<session/>` (features/session.ts). @module */
+ *  (machines/sessions/login.ts), the answer to `<session/>` (features/session.ts). @module */
 import type { Element } from 'ltx';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Resource } from '../state/resources.ts';

@@ -3,58 +3,34 @@
 import type { Element } from 'ltx';
 import type { LoadedLedger } from '../../../machines/inbox/needs.ts';
 import type { Inbox } from '../../../machines/inbox/state.ts';
-import type { Schedule } from '../../../machines/messages/host.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
-import type { Jid } from '../stanzas/jid.ts';
 import type { InboxMessage, Parcel } from './parcel.ts';
-import type { Account, Entry, HeldMessage, Resource, SharedMessage, Stream } from './resources.ts';
+import type { Account, Resource } from './resources.ts';
 
-/** What is known of a message beside its text. */
-export interface Origin {
-  /** When it was accepted, in milliseconds since the epoch; now unless given. */
-  readonly at?: number;
-  /** Behind all others unless given. */
-  readonly position?: number | undefined;
-  readonly shared?: SharedMessage | undefined;
-  readonly receivers?: readonly string[] | undefined;
-}
-
-export type HeldProbe = Extract<HeldMessage, { type: 'probe' }>;
-
-export interface Inboxes extends Schedule {
+export interface Inboxes {
   /** The resource that each connection has bound, until `stream.lost`. A connection outlives its stream and its route
    *  while it writes. */
   readonly sockets: Map<StreamId, Resource>;
+  /** The sessions whose transports are asked for their counts at the end of the input. */
+  readonly toAsk: Set<Resource>;
   /** How many messages the store was asked to keep for users who are away. */
   kept: number;
-  /** A login loads its account's inbox as a log (../messages/log/). */
-  readonly keepsLogs: boolean;
+  /** The characters that wait in all logs for their sessions. */
+  unsentLength: number;
 
-  createAccount(jid: BareJid): Account;
-  createLog?(account: Account, ledger: LoadedLedger): Inbox;
-  /** A session that has read nothing of its account's inbox. */
-  createResource(account: Account, resourcepart: string, stream: Stream, generation: number): Resource;
+  createLog(account: Account, ledger: LoadedLedger): Inbox;
 
-  /** Gives a message its position.
-   *  @returns undefined while the account is not in memory: then all of its inbox is in the store */
-  admit(message: Element, to: Jid, origin?: Origin): Entry | undefined;
-  /** Gives the messages their turns that have waited while the archive took this one. */
-  proceedBehind(entry: Entry): void;
   /** Sends a session a stanza; while the session is held back, in its turn. */
   put(resource: Resource, parcel: Parcel): void;
-  holdProbe(account: Account, probe: HeldProbe): void;
-  /** Takes some of the stanzas that are held for a session out of the backlog. */
+  /** Takes some of the stanzas that wait for a session out of the log. */
   takeParcels(resource: Resource, fits: (parcel: Parcel) => boolean): readonly Parcel[];
   /** Keeps a message that is being written to a client without acknowledgements, until its transport confirms it.
    *  @returns the number by which the transport does that, if it does so by itself */
   awaitSocket(resource: Resource, parcel: Parcel): number | undefined;
 
-  /** Whether a new message would wait behind an earlier one of its sender. */
+  /** Whether a new message would wait behind an earlier one of its sender, or end the wait for earlier ones. */
   isBehind(account: Account, message: Element): boolean;
-  /** Whether the store may get a message now, since no earlier one of its sender could follow it there. */
-  mayStore(to: Jid, message: Element, position?: number): boolean;
-
   /** Whether an account may have a message that no client has received, in memory or in the store. */
   mayHaveOpen(account: Account): boolean;
   /** The storable messages in memory that no client has received. Each is unattended or ends, sooner or later. */

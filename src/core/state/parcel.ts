@@ -1,8 +1,8 @@
-/** The record of a stanza on its way to one session: data. The same object waits in the backlog, among the deferred
+/** The record of a stanza on its way to one session: data. The same object waits in the log, among the deferred
  *  stanzas, and in the outbox or the socket's queue. Spec: XEP-0198 §4; decision 0045. @module */
 import type { Element } from 'ltx';
-import type { Receipt } from '../../../machines/messages/entry.ts';
 import type { OutboxStanza } from '../../../machines/resource/outbox.ts';
+import type { Receipt } from '../../../machines/sessions/socket-queue.ts';
 import type { MessageType, StanzaErrorCondition } from '../../../machines/vocabulary.ts';
 import type { Jid } from '../stanzas/jid.ts';
 import type { StanzaKind } from '../stanzas/kind.ts';
@@ -87,22 +87,12 @@ export interface Parcel extends OutboxStanza {
   readonly entry?: InboxMessage & { readonly position: number };
   /** Its number in the socket's queue, from its write until it is confirmed or lost. */
   sequence?: number | undefined;
-  /** Of a message that a login has written again: the `sequence` of its first write. */
-  repeats?: number | undefined;
-  /** Of a stored message in an outbox, its number in the store. */
-  stored?: number;
   /** Those who wait for the acknowledgement of all that was written up to it. */
   waiters?: Receipt[];
   /** Called if the client turns out to have read it, although its count falls short. */
   onRead?: (() => void)[];
   /** When a message was accepted or first queued, in milliseconds since the epoch. */
   at?: number | undefined;
-}
-
-/** What is remembered of a message that was written during a login. */
-export interface WrittenMessage extends Pick<Parcel, 'xml' | 'kind' | 'sequence'> {
-  /** In milliseconds since the epoch. */
-  readonly at: number;
 }
 
 /** The parcel of an element. */

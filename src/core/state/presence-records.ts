@@ -41,6 +41,8 @@ export type OpenProbe =
 /** Presence for a resource that does not hear any yet, in its order. */
 export interface AwaitedPresence {
   presence: { readonly from: string; readonly xml: string }[];
+  /** Each answers a probe that has waited. */
+  readonly probes: (() => void)[];
   /** Of all that has come. */
   length: number;
 }

@@ -7,7 +7,7 @@
  *  Those with `aside` need not work once an account has had a save or an entry with `log`.
  *  Spec: DESIGN D33. Not here: the rules (machines/inbox). @module */
 import type { LedgerRecord, LoadedLedger } from '../../../machines/inbox/needs.ts';
-import type { Ranges } from '../../../machines/messages/ranges.ts';
+import type { Ranges } from '../../../machines/inbox/ranges.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { OfflineMessage } from './records.ts';
 import type { SharedText } from './shared-operations.ts';

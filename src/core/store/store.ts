@@ -1,7 +1,7 @@
 /** What the core asks of a store, and what a store answers: data only, so that a request can cross
  *  a thread or a network. A store carries out the requests of one account, or of one room, in the order in which
  *  they were made, and answers a write only when it is durable. @module */
-import type { SequenceRange } from '../../../machines/messages/ranges.ts';
+import type { SequenceRange } from '../../../machines/inbox/ranges.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ArchiveOperations } from './archive-operations.ts';
 import type { BackendOperations } from './backend-operations.ts';

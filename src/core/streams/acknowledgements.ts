@@ -3,7 +3,6 @@
 import type { Element } from 'ltx';
 import { isWithin } from '../../../machines/resource/acknowledged.ts';
 import { COUNT_PATIENCE_MS } from '../../../machines/resource/counts.ts';
-import { reportAckDelay } from '../messages/stored.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import { ackXml, countIn, failedXml } from '../stanzas/acknowledgements.ts';
 import { advanceOutbox } from '../kernel/write.ts';
@@ -33,7 +32,9 @@ export function receiveAcknowledgement(kernel: Kernel, stream: Stream, resource:
       const count = outbox.takeCount(h, resource.uncounted);
       resource.uncounted = 0;
       kernel.advance(resource, { type: 'messages.received', upTo: count });
-      return reportAckDelay(kernel, resource);
+      // The next page of earlier messages waits for the rest, so that is asked for without the usual delay.
+      if (resource.isHeldBack && outbox.state.hasTag('due')) advanceOutbox(kernel, resource, { type: 'ack.wanted' });
+      return;
     }
     default:
       // Asking for the same again, or for another session, leaves all as it is (XEP-0198 §3).

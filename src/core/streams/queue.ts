@@ -1,7 +1,6 @@
 /** The order of one stream: what comes over it is processed one by one, and what a stanza needs of
  *  the store holds up the next ones of this stream, and of no other. Spec: RFC 6120 §10.1. @module */
 import type { Element } from 'ltx';
-import { settleAccount } from '../../../machines/account/advance.ts';
 import { archivesAccounts } from '../config/config.ts';
 import { arriveOrNot } from '../messages/coming.ts';
 import { hasOtherWithCarbons } from '../messages/carbons.ts';
@@ -66,9 +65,7 @@ export function whenIdle(kernel: Kernel, stream: Stream): void {
 
 /** What waits for the presence that the stream brings may be able to go on. */
 function settle(kernel: Kernel, { resource }: Stream): void {
-  if (resource?.awaited === undefined) return;
-  arriveOrNot(kernel, resource);
-  settleAccount(kernel, resource.account);
+  if (resource !== undefined) arriveOrNot(kernel, resource);
 }
 
 /** A message that is not archived is copied to its sender's other clients at once, and an archived one before it only

@@ -1,11 +1,13 @@
 /** Where the machines stand and what waits, for whoever begins to watch later than they began. Not here: what happens
  *  from then on (observers.ts). @module */
+import { copiesOf, isUnsent } from '../../../machines/inbox/copies.ts';
+import type { Inbox } from '../../../machines/inbox/state.ts';
 import { owingRooms } from '../../../machines/resource/record.ts';
 import type { FullJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { Place } from '../kernel/observer.ts';
-import { hasFate } from '../messages/report.ts';
+import { MessageEntry, sessionOf } from '../messages/log/entry.ts';
 import type { Account, Resource, Stream } from '../state/resources.ts';
 
 /** One client's stream as it stands. */
@@ -42,7 +44,7 @@ export interface InboxPlace extends Place {
   readonly message: InboxMessage;
 }
 
-export const isInboxPlace = (place: Place): place is InboxPlace => place.machine === 'inbox' && 'message' in place;
+export const isInboxPlace = (place: Place): place is InboxPlace => place.machine === 'message' && 'message' in place;
 
 /** So many machines of one account, session or room are told of: whoever watches shows no more of one of them. */
 const most = 32;
@@ -54,11 +56,11 @@ export const priorityOf = ({ isAvailable, hasOptedOut, priority }: Resource): nu
 
 /** Where one stream stands. */
 export function standingOf({ id, state, resource, openedAt }: Stream): Standing {
-  const { jid, session, presence, roster, route, delivery, outbox, socket, receiver, login } = resource ?? {};
+  const { jid, session, presence, roster, route, delivery, outbox, socket, reader, login } = resource ?? {};
   const ofResource = {
     session: session?.value, presence: presence?.value, roster: roster?.value, route: route?.value,
     delivery: delivery?.value, ...(outbox !== undefined && { acknowledged: outbox.state.value }),
-    ...(receiver !== undefined && !receiver.hasTag('bound') && { receiver: receiver.value }),
+    ...(reader !== undefined && { reader: reader.state.value }),
     ...(login !== undefined && !login.hasTag('complete') && { login: login.value }),
     ...(socket !== undefined && !socket.stall.hasTag('reading') && { stall: socket.stall.value }),
   };
@@ -70,7 +72,7 @@ export function standingOf({ id, state, resource, openedAt }: Stream): Standing 
 /** Where the machines stand of which a session, an account or a room has one for each peer, and those of other servers.
  *  The inboxes come first, so that a caller who wants only them can stop early. */
 export function* placesOf(kernel: Kernel, links: () => Iterable<Place>): Generator<Place> {
-  for (const account of kernel.accounts.values()) if (!account.inbox.isEmpty) yield* placesOfInbox(account);
+  for (const account of kernel.accounts.values()) if (account.log?.entries.size) yield* placesOfInbox(account, account.log);
   yield* links();
   for (const service of kernel.services.values()) yield* service.places?.(most) ?? [];
   for (const resource of awaitingRooms(kernel)) {
@@ -87,14 +89,17 @@ export function* awaitingRooms({ accounts, former }: Kernel): Generator<Resource
     for (const resource of resources.values()) if (owingRooms(resource).length > 0) yield resource;
 }
 
-function* placesOfInbox({ jid: account, inbox }: Account): Generator<InboxPlace> {
-  const entries = inbox.entries();
-  const whole = { account, size: entries.length, undelivered: entries.filter((each) => !hasFate(each)).length };
-  for (const { position, state, at, about, senders, copies: open } of firstOf(entries)) {
-    const copies = open.map(({ session: { jid, isDetached }, sequence }) =>
-      ({ session: jid, isDetached, isWritten: sequence !== undefined }));
+function* placesOfInbox({ jid: account }: Account, { entries: all, needs }: Inbox): Generator<InboxPlace> {
+  const entries = [...all.values()].filter((entry) => entry instanceof MessageEntry);
+  const whole = { account, size: entries.length, undelivered: entries.filter(({ fate }) => fate === undefined).length };
+  for (const { position, at, about, senders, copies: given, isReceived } of firstOf(entries)) {
+    const copies = given.filter(({ stage }) => stage !== 'confirmed').map((copy) => {
+      const { jid, isDetached, acknowledges } = sessionOf(copy);
+      return { session: jid, isDetached, isWritten: copy.stage === 'sent' && !acknowledges };
+    });
     const message = { position, at, from: about?.from ?? senders[0] ?? '', id: about?.id, copies };
-    yield { machine: 'inbox', of: `${account} ${position}`, state: state.value, waiting: 0, message, ...whole };
+    const state = needs.isAside(position) ? 'aside' : isReceived && !needs.isOpen(position) ? 'received' : 'open';
+    yield { machine: 'message', of: `${account} ${position}`, state, waiting: 0, message, ...whole };
   }
 }
 
@@ -131,11 +136,8 @@ export function* waitingIn(kernel: Kernel, links: () => Iterable<Place>): Genera
   for (const service of kernel.services.values()) for (const place of service.places?.(0) ?? []) if (place.waiting > 0) yield place;
 }
 
-/** A message that is held back for the account waits for each resource to which what is stored is going out, or which is about to become
- *  available. */
-function heldFor(resource: Resource): number {
-  const { account: { inbox: { waiting } }, isHeldBack, awaited } = resource;
-  const isWaitedFor = isHeldBack || awaited !== undefined;
-  const messages = isWaitedFor ? waiting.all().filter(({ type }) => type !== 'stanza' && type !== 'archiving') : [];
-  return (awaited?.presence.length ?? 0) + waiting.stanzasFor(resource).length + messages.length;
+/** How many stanzas wait for a resource in its log, or for its first presence. */
+export function heldFor({ reader, awaited }: Resource): number {
+  const unsent = reader === undefined || reader.unsentSize === 0 ? 0 : copiesOf(reader).filter(isUnsent).length;
+  return (awaited?.presence.length ?? 0) + unsent;
 }

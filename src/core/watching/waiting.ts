@@ -12,9 +12,9 @@ import type { Wait, WaitingMessage } from '../kernel/wait.ts';
 import { traitsOf } from '../messages/content.ts';
 import { isArchivedError } from '../messages/reach.ts';
 import { mayBeReturn } from '../messages/returned.ts';
-import { hasFate, messageNameOf } from '../messages/report.ts';
+import { messageNameOf } from '../messages/report.ts';
 import type { Parcel } from '../state/parcel.ts';
-import type { Account, Entry, Resource } from '../state/resources.ts';
+import type { Account, Resource } from '../state/resources.ts';
 import type { StoreRequest } from '../store/store.ts';
 import { unpack } from '../xml/packed.ts';
 import { sharingIn } from '../store/shared-operations.ts';
@@ -27,7 +27,6 @@ type Request = StoreRequest | { readonly op: 'home.ask'; readonly errand: ShardR
 export function* waitingMessagesIn(kernel: Kernel, federated: Iterable<WaitingMessage>): Generator<WaitingMessage> {
   for (const resource of kernel.detached) yield* queuedFor(kernel, resource);
   yield* federated;
-  for (const account of kernel.accounts.values()) if (!account.inbox.waiting.isEmpty) yield* heldFor(account);
   for (const account of kernel.accounts.values()) if (account.log !== undefined) yield* unsentIn(account, account.log);
   for (const service of kernel.services.values()) yield* service.waitingMessages?.() ?? [];
   for (const request of kernel.pendingRequests()) yield* carriedBy(request);
@@ -54,7 +53,7 @@ function* queuedFor(kernel: Kernel, resource: Resource): Generator<WaitingMessag
     const to = type === 'error' ? entryOf(parcel)?.to : undefined;
     const isKept = to !== undefined && (isArchivedError(read(), to) || mayBeReturn(kernel, read(), to));
     const entry = entryOf(parcel);
-    const isForUser = entry instanceof MessageEntry ? entry.address === undefined : entry?.isForOneSession === false;
+    const isForUser = entry !== undefined && entry.address === undefined;
     const hasOthers = isForUser && resource.account.resources.size > 1;
     const isDropped = !isKept && !hasOthers && (entry?.traits ?? traitsOf(read())).isForTheMoment;
     const otherwise = isDropped ? 'dropped' : 'decided-again';
@@ -73,43 +72,20 @@ function* queuedFor(kernel: Kernel, resource: Resource): Generator<WaitingMessag
   }
 }
 
-const entryOf = ({ entry }: Parcel) => entry as Entry | MessageEntry | undefined;
+const entryOf = ({ entry }: Parcel) => entry as MessageEntry | undefined;
 
 /** The message whose fate depends on a stanza for a session; undefined where there is none. */
 function owedIn(parcel: Parcel, { account }: Resource): MessageName | undefined {
   const { xml, kind, receipt } = parcel;
   if (receipt === undefined || kind.name !== 'message') return undefined;
   const message = entryOf(parcel);
-  if (message instanceof MessageEntry ? message.fate : message?.siblings.concat(message).some((each) => hasFate(each)))
-    return undefined;
+  if (message?.fate !== undefined) return undefined;
   if (message?.about !== undefined) {
     const { type, id, from } = message.about;
     return { type, id, from, to: message.to.full ?? message.to.bare };
   }
   // One of many copies has a receipt and no entry.
   return kind.isBroadcast ? messageNameOf(xml, account.jid) : undefined;
-}
-
-/** What is in the backlog of an account. */
-function* heldFor(account: Account): Generator<WaitingMessage> {
-  const sessions = [...account.resources.values()];
-  for (const held of account.inbox.waiting.all()) {
-    if (held.type === 'stanza') {
-      const name = owedIn(held.parcel, held.session);
-      if (name) yield { ...name, since: entryOf(held.parcel)?.at, wait: waitFor(held.session) };
-      continue;
-    }
-    if (held.type === 'probe') continue;
-    const { entry, senders } = held;
-    // One that the archive takes, or that has copies, is listed there.
-    if (!entry.state.hasTag('awaitsTurn')) continue;
-    const busy = sessions.filter(({ isHeldBack, awaited }) => isHeldBack || awaited !== undefined);
-    const cause = busy.find(({ jid }) => jid === entry.to.full) ?? busy[0];
-    const isInLine =
-      cause === undefined || senders.some((sender) => account.inbox.waiting.first(sender)?.type === 'archiving');
-    const wait = isInLine ? ({ code: 'earlier-message' } as const) : waitFor(cause);
-    yield { ...messageNameOf(entry.xml, account.jid), since: entry.at, wait };
-  }
 }
 
 /** What is in an account's log, and in no queue of a session. One that the archive takes is listed there. */
@@ -126,9 +102,9 @@ function* unsentIn({ jid, resources }: Account, { entries }: Inbox): Generator<W
   }
 }
 
-function waitFor({ jid: session, isHeldBack, isCongested, login, awaited, reader }: Resource): Wait {
+function waitFor({ jid: session, isHeldBack, isCongested, login, awaited }: Resource): Wait {
   if (login.hasTag('holdsBack')) return { code: 'first-presence', session, isLoggingIn: true };
-  if (!isHeldBack || (awaited !== undefined && reader !== undefined)) return { code: 'first-presence', session };
+  if (!isHeldBack || awaited !== undefined) return { code: 'first-presence', session };
   return { code: isCongested ? 'slow-reader' : 'stored-first', session };
 }
 
@@ -141,11 +117,11 @@ function* carriedBy(request: Request): Generator<WaitingMessage> {
   } else if (request.op === 'archive.append') {
     const entry = request.entries.at(-1);
     if (entry) yield { ...messageNameOf(entry.xml, entry.owner), since: entry.at, wait: { code: 'store' } };
-  } else if (request.op === 'offline.append' && request.aside === undefined && request.xml !== '') {
+  } else if (request.op === 'offline.append' && request.xml !== '') {
     yield { ...messageNameOf(request.xml, request.account), since: request.at, wait: { code: 'store' } };
   }
   const sharing = sharingIn(request);
-  if (sharing === undefined || sharing.aside !== undefined) return;
+  if (sharing === undefined) return;
   const name = messageNameOf(sharing.xml, '');
   for (const to of sharing.accounts) yield { ...name, to, since: sharing.at, wait: { code: 'store' } };
 }

@@ -1,7 +1,7 @@
 /** What happens to a user with three devices and a store, in words. An action becomes the event of `stepAccount` that
  *  it is in the present state, so any list of actions is a history. Not here: the vectors (account.ts). @module */
 import type { AccountEffect, AccountEvent, AccountState, AccountStoredMessage } from '../../../machines/account/api.ts';
-import { includes } from '../../../machines/messages/ranges.ts';
+import { includes } from '../../../machines/inbox/ranges.ts';
 
 type Request = Extract<AccountEffect<string>, { request: number }>;
 

@@ -1,6 +1,6 @@
 /** The archives of the store in memory. Not here: whose they may be (memory.ts), what waits for an account
  *  (memory-offline.ts). @module */
-import { includes, type Ranges } from '../../../machines/messages/ranges.ts';
+import { includes, type Ranges } from '../../../machines/inbox/ranges.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ArchivedMessage, ArchiveEntry, ArchivePage, ArchiveQuery } from '../../core/store/archive-operations.ts';
 import { numberAt, numbersIn, ownTime, partsOf, timeOf } from '../archive.ts';

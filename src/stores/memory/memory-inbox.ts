@@ -1,7 +1,7 @@
 /** The logs of the store in memory. Not here: what the requests mean (core/store/inbox-operations.ts), the other
  *  requests for stored messages (memory-offline.ts). @module */
 import type { LedgerRecord } from '../../../machines/inbox/needs.ts';
-import { includes, intersection, lastOf, type Ranges } from '../../../machines/messages/ranges.ts';
+import { includes, intersection, lastOf, type Ranges } from '../../../machines/inbox/ranges.ts';
 import type { ArchiveEntry } from '../../core/store/archive-operations.ts';
 import type { LogMessage, UnsavedText } from '../../core/store/inbox-operations.ts';
 import { compareAddresses } from '../../core/store/room-operations.ts';

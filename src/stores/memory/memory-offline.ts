@@ -1,6 +1,6 @@
 /** The stored messages of the store in memory: those that wait, and those that are set aside. Not here: the texts that
  *  subscribers share (memory-texts.ts). @module */
-import { includes, union } from '../../../machines/messages/ranges.ts';
+import { includes, union } from '../../../machines/inbox/ranges.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { addressed } from '../../core/store/shared-operations.ts';
 import type { Aside, OfflineMessage } from '../../core/store/store.ts';

@@ -2,7 +2,7 @@
  *  the requests for a log (sqlite-inbox.ts), the counters' rule (../ledger-sql.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
 import type { LedgerRecord } from '../../../machines/inbox/needs.ts';
-import type { Ranges } from '../../../machines/messages/ranges.ts';
+import type { Ranges } from '../../../machines/inbox/ranges.ts';
 import type { LogMessage } from '../../core/store/inbox-operations.ts';
 import { addressed } from '../../core/store/shared-operations.ts';
 import { messageTimeSql } from '../archive.ts';

@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { RangeSet } from '../../../machines/inbox/range-set.ts';
-import { union } from '../../../machines/messages/ranges.ts';
+import { union } from '../../../machines/inbox/ranges.ts';
 
 const MOST = 24;
 const number = fc.integer({ min: 1, max: MOST });

@@ -11,7 +11,7 @@ const explore = 'node properties/commands/explore.ts --machines';
 
 test('no statement depends on the name of a state, and two equal states are a hint', { timeout: 600_000 }, async () => {
   using copy = new EditedCheckout();
-  copy.save('machines/messages/login.ts', ...equalLoginState);
+  copy.save('machines/sessions/login.ts', ...equalLoginState);
   renameStates(copy);
   const { code, said } = await copy.run(explore);
   expect(code, said).toBe(0);
@@ -33,10 +33,10 @@ test('the edited machine is the one that was saved after all other sources in ma
   using copy = new EditedCheckout();
   const saveAt = (file: string, year: string): void =>
     utimesSync(join(copy.folder, file), new Date(year), new Date(year));
-  saveAt('machines/messages/login.ts', '2100');
+  saveAt('machines/sessions/login.ts', '2100');
   copy.write('machines/.#route.ts', '');
   saveAt('machines/.#route.ts', '2101');
-  expect(editedMachine(copy.folder)).toEqual({ name: 'login', file: 'machines/messages/login.ts' });
+  expect(editedMachine(copy.folder)).toEqual({ name: 'login', file: 'machines/sessions/login.ts' });
   saveAt('machines/route.ts', '2100');
   expect(editedMachine(copy.folder)).toBeUndefined();
   saveAt('machines/wires.ts', '2101');

@@ -1,6 +1,6 @@
 /** What the package's stores do with an account's log (DESIGN D33). @module */
 import { expect, test } from 'vitest';
-import type { Ranges } from '../../../machines/messages/ranges.ts';
+import type { Ranges } from '../../../machines/inbox/ranges.ts';
 import type { Store, StoreRequest } from '../../../src/core/store/store.ts';
 import { mostCounted, rangesOf, type Save } from '../../../src/stores/ledger.ts';
 import { isWhole } from '../../support/effort.ts';

@@ -7,6 +7,7 @@ import { sendersOf } from '../../../../machines/inbox/senders.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { claimedNumberOf } from '../../archive/ids.ts';
 import { mark, numberIn } from '../../archive/marked.ts';
+import type { SharedMessage } from '../../archive/private-messages.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { isCopiedIn } from '../carbons.ts';
 import { isAnyComing } from '../coming.ts';
@@ -15,18 +16,18 @@ import { decisionOf } from '../decision.ts';
 import { dropUnstorable, refuseUnstored } from '../deliver.ts';
 import { refuse, settle } from '../fate.ts';
 import { exemptionOf } from '../offline.ts';
-import type { EventTraits } from '../offline.ts';
 import { isArchivedError, isRefusal, reachOf } from '../reach.ts';
 import { superfluous } from '../report.ts';
 import { eventNotesOf, updateLater } from '../unreceived.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { kindOf } from '../../stanzas/kind.ts';
 import { publishedIn } from '../../stanzas/room-event.ts';
-import type { Account, SharedMessage } from '../../state/resources.ts';
+import type { Account } from '../../state/resources.ts';
 import type { Task } from '../../store/task.ts';
 import { serialize } from '../../xml/writer.ts';
 import { announce } from './announce.ts';
 import { MessageEntry } from './entry.ts';
+import type { EventTraits } from './entry.ts';
 
 /** The further stanzas of so many messages can still be told from new ones. */
 const MOST_SHARED = 16;
@@ -79,7 +80,7 @@ export function enterLog(
   if (reach.reach === 'store' && !traits.isStorable && event?.occupants === undefined)
     return dropUnstorable(kernel, message, to)
       ? undefined
-      : refuseUnstored(kernel, message, to, undefined, 'no-account');
+      : refuseUnstored(kernel, message, to, 'no-account');
   // The question marks each session whose first presence waits, and the log writes nothing until that is processed.
   if (reach.reach !== 'route') isAnyComing(account);
   const entry = new MessageEntry(traits, sendersOf(message.attrs), to, at, xml);
@@ -91,12 +92,12 @@ export function enterLog(
   }
   [entry.stanza, entry.archived] = [message, isArchiving ? undefined : numberIn(kernel, message, to.bare)];
   entry.event = eventOriginOf(kernel, message, event);
-  if (entry.event !== undefined) eventNotesOf(kernel).entered({ account, event: entry.event, traits });
+  if (entry.event !== undefined) eventNotesOf(kernel).entered(account, entry);
   const isTaken = noteLog(kernel, account, { type: 'message.accepted', entry, reach }, (hasRoom) => {
     if (hasRoom === true && shared !== undefined) share(account.log as Inbox, shared, entry);
     if (hasRoom === true && !isArchiving) announce(kernel, entry);
   });
-  return isTaken === true ? entry : refuseUnstored(kernel, message, to, undefined, 'full');
+  return isTaken === true ? entry : refuseUnstored(kernel, message, to, 'full');
 }
 
 export const eventOriginOf = ({ config }: Kernel, message: Element, forms?: EventTraits): MessageEntry['event'] =>

@@ -71,7 +71,7 @@ function writeMessage(kernel: Kernel, copy: Copy, entry: MessageEntry): void {
     noteLog(kernel, session.account, { type: 'copy.lost', copy });
     return void noteLog(kernel, session.account, { type: 'texts.lost', positions: [copy.position] });
   }
-  const isRead = isEarlier && session.cursor.hasFetched(entry.archived);
+  const isRead = isEarlier && session.fetched?.has(entry.archived) === true;
   if (isRead && session.outbox?.hasArchiveResult !== true) return settleCopy(kernel, copy, 'copy.confirmed');
   const parcel = awaitReceipt(kernel, copy, parcelFor(kernel, copy, entry));
   announce(kernel, entry);
@@ -110,7 +110,7 @@ export function awaitReceipt(kernel: Kernel, copy: Copy, { xml, kind }: Parcel):
     if (isReceived) announceDelivered(kernel, copy, parcel);
     if (parcel.sequence === undefined) return settleCopy(kernel, copy, isReceived ? 'copy.acknowledged' : 'copy.lost');
     (parcel.waiters ??= []).push(confirmation);
-    if (session.socket?.confirms === false) kernel.inboxes.add('toAsk', session);
+    if (session.socket?.confirms === false) kernel.inboxes.toAsk.add(session);
   };
   const parcel: Parcel = { xml, kind, receipt, at: entry.at, entry, sequence: undefined };
   return parcel;

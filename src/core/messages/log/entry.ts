@@ -3,12 +3,29 @@
 import type { Element } from 'ltx';
 import { Entry } from '../../../../machines/inbox/state.ts';
 import type { Copy, Traits } from '../../../../machines/inbox/state.ts';
+import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import { kinds } from '../../stanzas/kind.ts';
 import type { StanzaKind } from '../../stanzas/kind.ts';
-import type { EventOrigin } from '../../state/entry.ts';
 import type { About, InboxMessage, Parcel, Receipt } from '../../state/parcel.ts';
 import type { Resource } from '../../state/resources.ts';
+import type { SharedText } from '../../store/shared-operations.ts';
+
+/** What a log and the store need to know of a room's event beside its message (stanzas/room-event.ts). */
+export interface EventTraits {
+  /** The sessions that were in the room. Their copy is the message itself, which `write` writes for a full JID. */
+  occupants?: { readonly sessions: readonly Resource[]; readonly write: (to: string) => string } | undefined;
+  /** Its room has left the store since. */
+  hasEnded?: boolean;
+  /** Its stored form, made once for all subscribers. Without it, the entry's own text is used. */
+  sharedText?: () => SharedText | undefined;
+}
+
+interface EventOrigin extends EventTraits {
+  readonly room: BareJid;
+  /** The number of its message in the room's archive. */
+  readonly number: number | undefined;
+}
 
 export class MessageEntry extends Entry implements InboxMessage {
   readonly to: Jid;
@@ -20,7 +37,7 @@ export class MessageEntry extends Entry implements InboxMessage {
   stanza: Element | undefined;
   about: About | undefined;
   archived: number | undefined;
-  event: EventOrigin<Resource> | undefined;
+  event: EventOrigin | undefined;
   /** What observers know. A message that was read from the store is `stored`. */
   fate: 'delivered' | 'stored' | 'refused' | undefined;
   isReceived = false;

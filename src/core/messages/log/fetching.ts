@@ -4,10 +4,10 @@ import { noteLog } from '../../../../machines/account/advance.ts';
 import { RangeSet } from '../../../../machines/inbox/range-set.ts';
 import { fetchableBy } from '../../../../machines/inbox/sessions.ts';
 import type { Reader } from '../../../../machines/inbox/state.ts';
-import type { Ranges } from '../../../../machines/messages/ranges.ts';
+import type { Ranges } from '../../../../machines/inbox/ranges.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Resource } from '../../state/resources.ts';
-import type { OfflinePage } from '../../store/store.ts';
+import type { LogMessage } from '../../store/inbox-operations.ts';
 import { ask } from '../../store/task.ts';
 import type { Task } from '../../store/task.ts';
 import { isExpired } from './storage.ts';
@@ -19,9 +19,15 @@ function visibleTo(reader: Reader): RangeSet {
   return fetchableBy(reader).union(kept);
 }
 
+interface Page {
+  readonly messages: readonly LogMessage[];
+  readonly more: boolean;
+}
+
 /** The next page behind a position. */
-export function* readVisible(kernel: Kernel, reader: Reader, after: number, maxBytes: number): Task<OfflinePage> {
-  const [positions, { account }] = [visibleTo(reader), reader.session as Resource];
+export function* readVisible(kernel: Kernel, session: Resource, after: number, maxBytes: number): Task<Page> {
+  const [{ account }, reader] = [session, session.reader as Reader];
+  const positions = visibleTo(reader);
   positions.deleteUpTo(after);
   while (positions.size > 0) {
     const page = yield* ask({ op: 'inbox.read', account: account.jid, positions: positions.ranges, maxBytes });
@@ -33,8 +39,9 @@ export function* readVisible(kernel: Kernel, reader: Reader, after: number, maxB
 }
 
 /** @returns the wait for the save, after which a crash brings none of them back */
-export function removeVisible(kernel: Kernel, reader: Reader, ranges: Ranges): Task | undefined {
-  const [positions, { account }] = [visibleTo(reader).intersection(new RangeSet(ranges)), reader.session as Resource];
+export function removeVisible(kernel: Kernel, session: Resource, ranges: Ranges): Task | undefined {
+  const [{ account }, reader] = [session, session.reader as Reader];
+  const positions = visibleTo(reader).intersection(new RangeSet(ranges));
   noteLog(kernel, account, { type: 'fetch.removed', reader, positions });
   noteLog(kernel, account, { type: 'save.wanted' });
   return kernel.untilStored();

@@ -16,7 +16,7 @@ export function* loadLog(kernel: Kernel, account: Account): Task {
     const arrivals = (account.arrivals ??= []);
     if (arrivals.push((isLoaded) => (isLoaded ? done() : failed())) > 1) return;
     const end = (ledger?: LoadedLedger | null): void => {
-      if (ledger !== undefined) account.log = kernel.inboxes.createLog?.(account, ledger ?? EMPTY);
+      if (ledger !== undefined) account.log = kernel.inboxes.createLog(account, ledger ?? EMPTY);
       account.arrivals = undefined;
       account.users += 1;
       for (const goOn of arrivals) goOn(ledger !== undefined);

@@ -9,16 +9,22 @@ import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { textOf } from '../../archive/marked.ts';
 import { pageLengthOf } from '../../config/config.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
+import { expiryTime } from '../../kernel/expiry-time.ts';
 import { roomOf, stamped } from '../offline.ts';
 import { followUp, messageNameOf } from '../report.ts';
 import { sharedTextOf } from '../shared-text.ts';
-import { asideOf, NEVER } from '../stored.ts';
 import { admits, itemAgainst } from '../../privacy/filter.ts';
 import { parseJid } from '../../stanzas/jid.ts';
 import type { Jid } from '../../stanzas/jid.ts';
 import type { Account } from '../../state/resources.ts';
 import type { LogMessage, UnsavedText } from '../../store/inbox-operations.ts';
 import { MessageEntry } from './entry.ts';
+
+/** What is set aside at this time doesn't expire. It is the last day that a store's column of dates can hold. */
+export const NEVER = Date.UTC(9999, 11, 31);
+
+/** What was set aside before this time is out of date. */
+const oldestAside = (kernel: Kernel): number => expiryTime(kernel) - (kernel.config.asideTime ?? 0);
 
 export function readTexts(kernel: Kernel, account: Account, log: Inbox, asked: RangeSet): void {
   const answer = (positions: RangeSet, found?: readonly MessageEntry[]): void =>
@@ -35,7 +41,7 @@ export function readTexts(kernel: Kernel, account: Account, log: Inbox, asked: R
 }
 
 export const isExpired = (kernel: Kernel, { needs }: Inbox, { sequence, at, asideAt = at }: LogMessage): boolean =>
-  needs.isAside(sequence) && asideAt < asideOf(kernel, []).since;
+  needs.isAside(sequence) && asideAt < oldestAside(kernel);
 
 /** Whether the user has blocked a message's sender since. An active list speaks for its session only. */
 function isBlocked(kernel: Kernel, account: Account, { xml }: LogMessage): boolean {
@@ -79,14 +85,13 @@ export function saveLedger(kernel: Kernel, account: Account, save: Save): void {
     void noteLog(kernel, account, { type: 'save.answered', save, isDone });
   // The name of a removed account may be somebody else's by now.
   if (account.isLeaving || account.exists !== true) return kernel.steps.defer(answer(true));
-  const { since, limit } = asideOf(kernel, []);
   const request = {
     account: account.jid,
     ledger: save.ledger,
     texts: save.entries.map((entry) => textToSave(kernel, entry as MessageEntry)),
     lasting: save.lasting,
     lastingAt: kernel.config.keepsStored === false ? kernel.at : NEVER,
-    aside: { since, limit },
+    aside: { since: oldestAside(kernel), limit: kernel.config.offlineLimit },
   };
   kernel.ask({ op: 'inbox.save', ...request }, answer(true), () => {
     answer(false)();

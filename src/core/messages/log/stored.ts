@@ -3,7 +3,7 @@
 import type { Element } from 'ltx';
 import { noteLog } from '../../../../machines/account/advance.ts';
 import { RangeSet } from '../../../../machines/inbox/range-set.ts';
-import type { Ranges } from '../../../../machines/messages/ranges.ts';
+import type { Ranges } from '../../../../machines/inbox/ranges.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import { keepNotice } from '../offline.ts';

@@ -2,8 +2,10 @@
  *  (messages/accept.ts), how a question is read and answered (archive/query.ts), archives of rooms
  *  (rooms/use-cases/archive.ts). @module */
 import { Element } from 'ltx';
-import { sendResults } from '../../messages/stored.ts';
-import type { Fetched } from '../../archive/fetched.ts';
+import { write } from '../../kernel/write.ts';
+import { kinds } from '../../stanzas/kind.ts';
+import { parcelAs } from '../../state/parcel.ts';
+import { Fetched } from '../../archive/fetched.ts';
 import { runQuery } from '../../archive/lookup.ts';
 import { idsOf } from '../../archive/marked.ts';
 import type { ArchivePage } from '../../store/archive-operations.ts';
@@ -44,7 +46,8 @@ function* query(host: Host, { payload, resource }: CoreRequest): Task<IqAnswer> 
   const { parsed, read, count } = result;
   const { page, results } = writePage(read, parsed, { from: owner, to: resource.jid, ids });
   const range = yield* rangeRead(parsed, page);
-  sendResults(host, resource, results, range);
+  for (const xml of results) write(host, resource, parcelAs(kinds.result, xml));
+  if (range !== undefined) (resource.fetched ??= new Fetched()).add(...range);
   return finOf(page, count, ids);
 }
 

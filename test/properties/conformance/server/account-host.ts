@@ -1,6 +1,6 @@
 /** A server around `stepAccount` in simulated time, which makes one mistake of an embedder if it is told to. It has no
  *  rosters, rooms or directed presence. @module */
-import { includes } from '../../../../machines/messages/ranges.ts';
+import { includes } from '../../../../machines/inbox/ranges.ts';
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { SimulatedClock } from 'xstate';

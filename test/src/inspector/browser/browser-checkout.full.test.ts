@@ -130,7 +130,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
   );
 
   test('a dropped action is refuted, and the bar leads to its arrow and its line', async () => {
-    const [file, actions] = ['machines/messages/delivery.ts', "['cancelLimit', 'deliverUnreceived']"];
+    const [file, actions] = ['machines/sessions/delivery.ts', "['cancelLimit', 'deliverUnreceived']"];
     const page = await open(`${copy.address}#/machines/route`, { viewport: { width: 1440, height: 900 } });
     copy.save(file, [actions, "'cancelLimit'"]);
     await statusOf(page)
@@ -152,7 +152,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
   });
 
   test('a refutation plays on the first screen, and the cases that keep the guarantees are not green', async () => {
-    const file = 'machines/messages/delivery.ts';
+    const file = 'machines/sessions/delivery.ts';
     const page = await open(`${copy.address}#/guarantees`);
     const kept = page.getByRole('cell', { name: 'Kept' }).first();
     const colourOfKept = () =>
@@ -234,7 +234,7 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
   });
 
   test('two equal states are a hint, and a failure without a run leads to the edited machine', slowly, async () => {
-    const file = 'machines/messages/login.ts';
+    const file = 'machines/sessions/login.ts';
     const page = await open(`${copy.address}#/machines/route`);
     copy.save(file, ...equalLoginState);
     onTestFinished(() => restore(file));

@@ -214,7 +214,7 @@ describe('sqlite, the thread', () => {
     const isForStore = (name: string): boolean =>
       /^\w+\/(stores\/.*|core\/config\/retention|core\/xml\/namespaces|core\/store\/[^/]*)\.ts$/.test(name);
     writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
-    for (const name of [...namesIn('src').filter(isForStore), 'machines/messages/ranges.ts']) {
+    for (const name of [...namesIn('src').filter(isForStore), 'machines/inbox/ranges.ts']) {
       const source = readFileSync(new URL(name, sources), 'utf8');
       const compilerOptions = { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ES2024, rewriteRelativeImportExtensions: true };
       mkdirSync(dirname(join(directory, name)), { recursive: true });

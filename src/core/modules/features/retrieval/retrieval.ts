@@ -1,8 +1,8 @@
 /** A client counts, reads and removes its stored messages itself, without presence and without a wait. Spec: XEP-0013
  *  §2.1, §2.2, §2.3, §2.4, §2.5, §2.6, §2.7, §4. Not here: which messages it sees (listing.ts), slow readers
- *  (pacing.ts), what is pushed to it (machines/messages/sessions/joining.ts). @module */
+ *  (pacing.ts), what is pushed to it (machines/inbox/choice.ts). @module */
 import { Element, parse } from 'ltx';
-import { noteSession } from '../../../../../machines/account/advance.ts';
+import { noteLog } from '../../../../../machines/account/advance.ts';
 import { textOf } from '../../../archive/marked.ts';
 import { archivesAccounts } from '../../../config/config.ts';
 import type { Discovery, Feature, Host, IqAnswer, IqRequest } from '../../../kernel/feature.ts';
@@ -17,13 +17,13 @@ import { kinds } from '../../../stanzas/kind.ts';
 import { childElements } from '../../../stanzas/stanza.ts';
 import { parcelAs } from '../../../state/parcel.ts';
 import type { Resource } from '../../../state/resources.ts';
-import type { OfflineMessage } from '../../../store/store.ts';
+import type { LogMessage } from '../../../store/inbox-operations.ts';
 import type { Task } from '../../../store/task.ts';
 import { detached } from '../../../xml/detached.ts';
 import { NS } from '../../../xml/namespaces.ts';
 import { serialize } from '../../../xml/writer.ts';
 import { kernelOf, resourceOf } from '../kernel-of.ts';
-import { findLastHad, listAll, listSome, remove } from './listing.ts';
+import { listAll, listSome, remove } from './listing.ts';
 import type { Listing } from './listing.ts';
 import { inTurn, retrievalOf, untilRead } from './pacing.ts';
 
@@ -39,7 +39,7 @@ export const retrieval: Feature = {
 type Action = (kernel: Kernel, resource: Resource) => Task<IqAnswer>;
 
 /** A node is the message's sequence, padded since clients may sort nodes as text (§2.3). */
-const nodeOf = ({ sequence }: OfflineMessage): string => String(sequence).padStart(16, '0');
+const nodeOf = ({ sequence }: LogMessage): string => String(sequence).padStart(16, '0');
 const isNode = (node: string): boolean => /^\d{16}$/.test(node) && Number.isSafeInteger(+node) && +node > 0;
 
 function answer(host: Host, request: IqRequest): IqAnswer | Task<IqAnswer> {
@@ -55,17 +55,15 @@ function serve(
   if (action instanceof StanzaError) return action;
   const [kernel, resource] = [kernelOf(host), resourceOf(view)];
   // A client that only purges reads no stored messages itself, and must not keep them from the user's other clients.
-  if (action !== purge) noteSession(kernel, resource, { type: 'fetch.requested' });
+  const { account: owner, reader } = resource;
+  if (action !== purge && reader !== undefined) noteLog(kernel, owner, { type: 'fetch.requested', reader });
   return inTurn(kernel, resource, perform(kernel, resource, action));
 }
 
-/** The position among the kept messages is found once. If the session's own removals moved it, they would hide messages
- *  that it has been shown, or show it those that an earlier login has removed. */
 function* perform(kernel: Kernel, resource: Resource, action: Action): Task<IqAnswer> {
   const state = retrievalOf(resource);
   // A listing that fails tells the client nothing, so the purge behind it removes nothing.
   if (action === count || action === headers || action === fetchAll) state.listed = [];
-  state.lastHad ??= yield* findLastHad(kernel, resource);
   return yield* action(kernel, resource);
 }
 
@@ -170,7 +168,7 @@ function* removeSome(kernel: Kernel, resource: Resource, sequences: ReadonlySet<
  *  that has not, such as Conversations at its login, relies on the archive, and would lose what that doesn't have. */
 function* purge(kernel: Kernel, resource: Resource): Task<IqAnswer> {
   const state = retrievalOf(resource);
-  const isMeant = ({ archived }: OfflineMessage): boolean => archived !== undefined || !archivesAccounts(kernel.config);
+  const isMeant = ({ archived }: LogMessage): boolean => archived !== undefined || !archivesAccounts(kernel.config);
   yield* remove(kernel, resource, state.listed ?? (yield* listAll(kernel, resource, isMeant).finish()).ranges);
   state.listed = undefined;
   return null;

@@ -1,7 +1,7 @@
 /** The end of one client's login. Some libraries give no stanza to their program until their own negotiation is over,
  *  and a client with acknowledgements counts nothing before `<enabled/>`. A message that is written meanwhile is
- *  *early*. Spec: RFC 6120 §7, RFC 3921 §3, XEP-0198 §3, DESIGN D22. Not here: the early messages themselves
- *  (early.ts), the wait for stored ones (delivery.ts). @module */
+ *  *early*. Spec: RFC 6120 §7, RFC 3921 §3, XEP-0198 §3, DESIGN D22. Not here: the receipts of early messages
+ *  (../inbox/receipts.ts), the wait for stored ones (../inbox/reader.ts). @module */
 import { setup } from 'xstate';
 import { stepOf } from '../engine/step.ts';
 import type { Cite } from '../engine/step.ts';
@@ -18,7 +18,7 @@ export type LoginEvent =
   | { readonly type: 'acks.enabled'; readonly hasEarly: boolean }
   /** The client has sent any other first-level element. */
   | { readonly type: 'element.received' }
-  /** The client has sent a count that covers every early message which was written again. */
+  /** The client has sent its first count, which covers all that came before `<enabled/>`. */
   | { readonly type: 'ack.received' }
   /** The client has sent its closing tag. */
   | { readonly type: 'close.received' }
@@ -35,20 +35,21 @@ const session = { spec: ['RFC 6121 §1.4', 'DESIGN D22'] } as const;
 const receipt = { spec: ['XEP-0198 §4', 'DESIGN D22'] } as const;
 const loss = { spec: ['DESIGN D16', 'DESIGN D22'] } as const;
 
-const again = ['writeAgain', 'releaseHeld'] as const;
+const trusted = { target: 'complete', actions: 'endDoubt' } as const;
+const deaf = { target: 'establishing', meta: session, actions: 'writeAgain' } as const;
 
-/** The transitions that `silent` and `listening` share. */
-const whileWritten = {
-  'presence.received': { target: 'complete', meta: wait },
+/** The transitions of all states before `<enable/>`. The end of the line decides about a session that has ended. */
+const beforeCounts = {
+  'presence.received': { ...trusted, meta: wait },
   'acks.enabled': [
     { target: 'unacknowledged', guard: 'hasEarly', meta: receipt, actions: 'requestAck' },
-    { target: 'complete', meta: receipt },
+    { ...trusted, meta: receipt },
   ],
-  'session.ended': { target: 'complete', meta: wait },
+  'session.ended': { target: 'complete', meta: loss },
 } as const;
 
 /** What the server asks of a state. */
-type LoginTag = 'complete' | 'holdsBack' | 'awaitsElement' | 'records' | 'awaitsAck';
+type LoginTag = 'complete' | 'holdsBack' | 'awaitsElement' | 'listening' | 'awaitsAck';
 
 /** The statechart; {@link stepLogin} advances it.
  *  @example
@@ -62,14 +63,14 @@ type LoginTag = 'complete' | 'holdsBack' | 'awaitsElement' | 'records' | 'awaits
 export const loginMachine = setup({
   types: { events: {} as LoginEvent, tags: '' as LoginTag, meta: {} as Cite },
   actions: {
-    /** Send what was held back, behind the stored messages that are due. */
-    releaseHeld: () => {},
-    /** Write the early messages once more, in their order. */
+    /** Take back the receipts of the early messages, and queue these once more. */
     writeAgain: () => {},
     /** Ask the client for an acknowledgement at once. */
     requestAck: () => {},
-    /** Put the early messages back into the inbox, as messages that nobody has received. */
-    requeueEarly: () => {},
+    /** Treat the early messages like any others that the kernel has confirmed. */
+    endDoubt: () => {},
+    /** Count the early messages as received for certain. */
+    confirmEarly: () => {},
   },
   guards: { hasEarly: ({ event }) => event.type === 'acks.enabled' && event.hasEarly },
   // `loginWait` is the longest wait. A host waits for two of the client's round trips, if they take less.
@@ -89,55 +90,46 @@ export const loginMachine = setup({
       description: 'Stanzas are held back until the client sends its next element, or has had the time for that.',
       meta: wait,
       on: {
-        'session.requested': { target: 'establishing', meta: session },
-        'element.received': { target: 'listening', meta: wait, actions: 'releaseHeld' },
-        'presence.received': { target: 'complete', meta: wait, actions: 'releaseHeld' },
-        'acks.enabled': { target: 'complete', meta: receipt, actions: 'releaseHeld' },
-        'session.ended': { target: 'complete', meta: loss, actions: 'releaseHeld' },
-      },
-      after: { loginWait: { target: 'silent', meta: wait, actions: 'releaseHeld' } },
-    },
-    silent: {
-      tags: ['records', 'awaitsElement'],
-      description: 'The client says nothing, and gets messages like any other. They are remembered as early.',
-      meta: wait,
-      on: {
-        ...whileWritten,
-        'session.requested': { target: 'establishing', meta: session },
+        ...beforeCounts,
+        'acks.enabled': { ...trusted, meta: receipt },
+        'session.requested': deaf,
         'element.received': { target: 'listening', meta: wait },
       },
-      after: { loginTimeout: { target: 'complete', meta: wait } },
+      after: { loginWait: { target: 'silent', meta: wait } },
+    },
+    silent: {
+      tags: 'awaitsElement',
+      description: 'The client says nothing, and gets messages like any other. They are remembered as early.',
+      meta: wait,
+      on: { ...beforeCounts, 'session.requested': deaf, 'element.received': { target: 'listening', meta: wait } },
+      after: { loginTimeout: { ...trusted, meta: wait } },
     },
     establishing: {
       tags: ['holdsBack', 'awaitsElement'],
       description: 'The client has asked for a session, so it has not heard the early messages. The wait begins anew.',
       meta: session,
       on: {
-        'element.received': { target: 'listening', meta: session, actions: again },
-        'presence.received': { target: 'complete', meta: session, actions: again },
-        'acks.enabled': [
-          { target: 'unacknowledged', guard: 'hasEarly', meta: receipt, actions: [...again, 'requestAck'] },
-          { target: 'complete', meta: receipt, actions: 'releaseHeld' },
-        ],
-        'session.ended': { target: 'complete', meta: loss, actions: ['requeueEarly', 'releaseHeld'] },
+        ...beforeCounts,
+        'acks.enabled': { ...trusted, meta: receipt },
+        'element.received': { target: 'listening', meta: session },
       },
-      after: { loginWait: { target: 'listening', meta: session, actions: again } },
+      after: { loginWait: { target: 'listening', meta: session } },
     },
     listening: {
-      tags: 'records',
+      tags: 'listening',
       description: 'The client hears its messages. They are remembered as early, since it may yet begin to count.',
       meta: receipt,
-      on: whileWritten,
-      after: { loginTimeout: { target: 'complete', meta: wait } },
+      on: beforeCounts,
+      after: { loginTimeout: { ...trusted, meta: wait } },
     },
     unacknowledged: {
       tags: 'awaitsAck',
       description: 'The early messages have their receipt with the first acknowledgement, or the closing tag.',
       meta: receipt,
       on: {
-        'ack.received': { target: 'complete', meta: receipt },
-        'close.received': { target: 'complete', meta: receipt },
-        'session.ended': { target: 'complete', meta: loss, actions: 'requeueEarly' },
+        'ack.received': { target: 'complete', meta: receipt, actions: 'confirmEarly' },
+        'close.received': { target: 'complete', meta: receipt, actions: 'confirmEarly' },
+        'session.ended': { target: 'complete', meta: loss },
       },
     },
   },
@@ -146,5 +138,5 @@ export const loginMachine = setup({
 /** Advances the login of one client by one event; performs nothing.
  *  @example
  *  const { state: bound } = stepLogin(stepLogin.initial, { type: 'resource.bound' });
- *  stepLogin(bound, { type: 'presence.received' }).effects.at(-1); // { type: 'releaseHeld' } */
+ *  stepLogin(bound, { type: 'presence.received' }).effects.at(-1); // { type: 'endDoubt' } */
 export const stepLogin = stepOf(loginMachine);

@@ -2,9 +2,9 @@
  *  positions in memory begin behind all that a store can have, and the ledger is later moved up to there. Until then
  *  one unread position stands for all stored messages, so the load has the order and the timeout of a read. Spec:
  *  DESIGN D28, D33. @module */
-import type { LedgerRecord, LoadedLedger, Needs } from '../../inbox/needs.ts';
-import { RangeSet } from '../../inbox/range-set.ts';
-import type { Ranges } from '../../messages/ranges.ts';
+import type { LedgerRecord, LoadedLedger, Needs } from '../inbox/needs.ts';
+import { RangeSet } from '../inbox/range-set.ts';
+import type { Ranges } from '../inbox/ranges.ts';
 
 /** Where the stored head lies in memory. Twice this still leaves a double the bits for positions that are not whole. */
 export const STORED_HEAD = 2 ** 36;

@@ -1,28 +1,25 @@
 /** An account's log as JSON, and back. The JSON has only facts: what `settle` derives from them is left out. Not here:
- *  the sessions (../saved.ts). @module */
-import { addCopy, setStage } from '../../inbox/copies.ts';
-import { stepLedger } from '../../inbox/ledger.ts';
-import type { LoadedLedger } from '../../inbox/needs.ts';
-import { RangeSet } from '../../inbox/range-set.ts';
-import { stepReader } from '../../inbox/reader.ts';
-import { Inbox, Reader } from '../../inbox/state.ts';
-import type { Copy, Entry, Ports } from '../../inbox/state.ts';
-import { stepTexts } from '../../inbox/texts.ts';
-import { isAvailable } from '../../inbox/choice.ts';
-import type { Ranges } from '../../messages/ranges.ts';
-import { resolve } from '../../resource/saved.ts';
-import type { AccountState } from '../api.ts';
-import type { LogSession } from '../log.ts';
-import type { AccountRecord, SessionRecord } from '../records.ts';
-import { save } from '../saved.ts';
-import type { LogRequest } from './api.ts';
+ *  the sessions (saved.ts). @module */
+import { addCopy, setStage } from '../inbox/copies.ts';
+import { stepLedger } from '../inbox/ledger.ts';
+import type { LoadedLedger } from '../inbox/needs.ts';
+import { RangeSet } from '../inbox/range-set.ts';
+import { stepReader } from '../inbox/reader.ts';
+import { Inbox, Reader } from '../inbox/state.ts';
+import type { Copy, Entry, Ports } from '../inbox/state.ts';
+import { stepTexts } from '../inbox/texts.ts';
+import { isAvailable } from '../inbox/choice.ts';
+import type { Ranges } from '../inbox/ranges.ts';
+import { resolve } from '../resource/saved.ts';
+import type { LogRequest } from './log-api.ts';
 import { unloadedLedger } from './positions.ts';
-import { LogEntry } from './records.ts';
+import { MessageEntry } from './records.ts';
+import type { AccountRecord, SessionRecord } from './records.ts';
 import type { LogRequests } from './requests.ts';
 
 type SavedCopy = Pick<Copy, 'stage' | 'reason' | 'repeats' | 'isSpare' | 'isFinal'> & { readonly session: string };
 
-interface SavedEntry extends Pick<LogEntry, 'message' | 'position' | 'arrival' | 'senders' | 'text' | 'isReceived'> {
+interface SavedEntry extends Pick<MessageEntry, 'message' | 'position' | 'arrival' | 'senders' | 'text' | 'isReceived'> {
   readonly address?: string;
   /** The ledger's ranges don't say this of a message that is never stored. */
   readonly isOpen: boolean;
@@ -53,16 +50,11 @@ interface SavedLog {
   readonly saving?: { readonly positions: readonly number[]; readonly lasting: Ranges };
 }
 
-export interface SavedWithLog extends AccountState {
-  /** This field marks a state whose inbox is a log. */
+export interface SavedInbox {
   readonly log: SavedLog;
   readonly messages: readonly SavedEntry[];
   readonly requests: readonly Pick<LogRequest, 'request' | 'type'>[];
 }
-
-export const hasLog = (state: AccountState): boolean => Object.hasOwn(Object(state) as object, 'log');
-
-export const withoutLog = (state: AccountState): AccountState => ({ ...state, messages: [], requests: [] });
 
 /** The log of an account that has not asked its store anything. */
 export const unloadedLog: SavedLog = {
@@ -78,13 +70,12 @@ export const unloadedLog: SavedLog = {
 const idOf = ({ session }: Reader): string => (session as SessionRecord).id;
 const positionOf = ({ position }: Entry | Copy): number => position;
 
-export function saveWithLog(account: AccountRecord, { asked, offset, reading, saving }: LogRequests): SavedWithLog {
-  const { needs, ledger, texts, storedUpTo, page, lasting, readers, entries } = account.log as Inbox;
+export function saveLog(account: AccountRecord, { asked, offset, reading, saving }: LogRequests): SavedInbox {
+  const { needs, ledger, texts, storedUpTo, page, lasting, readers, entries } = account.log;
   const { head, open, aside, had, ofRooms } = needs;
   const sets = { open: open.ranges, aside: aside.ranges, events: ofRooms.event.ranges, invitations: [] };
-  const inOrder = ([...entries.values()] as LogEntry[]).sort((one, other) => one.position - other.position);
+  const inOrder = ([...entries.values()] as MessageEntry[]).sort((one, other) => one.position - other.position);
   return {
-    ...save(account),
     requests: [...asked].map(([request, type]) => ({ request, type })),
     messages: inOrder.map((entry) => saveEntry(entry, needs.isOpen(entry.position))),
     log: {
@@ -102,7 +93,7 @@ export function saveWithLog(account: AccountRecord, { asked, offset, reading, sa
   };
 }
 
-function saveEntry(entry: LogEntry, isOpen: boolean): SavedEntry {
+function saveEntry(entry: MessageEntry, isOpen: boolean): SavedEntry {
   const { message, position, arrival, senders, address, text, isReceived } = entry;
   const copies = entry.copies.map(({ reader, stage, reason, repeats, isSpare, isFinal }) => {
     return { session: idOf(reader), stage, reason, repeats, isSpare, isFinal };
@@ -123,7 +114,7 @@ function saveReader(reader: Reader): SavedReader {
 }
 
 /** Gives an account whose sessions are loaded its log. The next `settle` completes that. */
-export function loadLog(state: SavedWithLog, account: AccountRecord, ports: Ports, requests: LogRequests): void {
+export function loadLog(state: SavedInbox, account: AccountRecord, ports: Ports, requests: LogRequests): void {
   const { needs, ledger, texts, storedUpTo, page, lasting, readers, offset, reading, saving } = state.log;
   const log = (account.log = new Inbox(ports, needs));
   log.ledger = resolve(stepLedger, { value: ledger, context: stepLedger.initial.context });
@@ -132,7 +123,7 @@ export function loadLog(state: SavedWithLog, account: AccountRecord, ports: Port
   const sessionOf = (id: string): SessionRecord => account.sessions.get(id) as SessionRecord;
   log.readers = readers.map(({ session: id }) => {
     const session = sessionOf(id);
-    return (session.reader = new Reader(log, session as SessionRecord & LogSession, false));
+    return (session.reader = new Reader(log, session, false));
   });
   for (const saved of state.messages) loadEntry(log, saved, (id) => sessionOf(id).reader as Reader);
   for (const saved of readers) loadReader(sessionOf(saved.session), saved);
@@ -143,7 +134,7 @@ export function loadLog(state: SavedWithLog, account: AccountRecord, ports: Port
 
 function loadEntry(log: Inbox, saved: SavedEntry, readerOf: (session: string) => Reader): void {
   const { message, position, arrival, senders, address, text, isReceived, isOpen, copies } = saved;
-  const entry = Object.assign(new LogEntry(message, arrival, senders, address), { position, text, isReceived });
+  const entry = Object.assign(new MessageEntry(message, arrival, senders, address), { position, text, isReceived });
   log.entries.set(position, entry);
   if (text === 'unsaved') log.unsaved.add(entry);
   if (isOpen) log.needs.restore(position);

@@ -1,21 +1,21 @@
 /** Turns a log's reads and saves into requests to the store, and their answers into events of the log. The first of
- *  them loads the ledger. Spec: DESIGN D15, D33. Not here: when a read or a save is due (../../inbox/). @module */
-import { RangeSet } from '../../inbox/range-set.ts';
-import type { Inbox, Save } from '../../inbox/state.ts';
-import { noteChanged } from '../../inbox/steps.ts';
-import type { LedgerRecord } from '../../inbox/needs.ts';
-import type { Ranges } from '../../messages/ranges.ts';
-import { STORE_RETRY_MS } from '../../resource/clock.ts';
-import { noteLog } from '../advance.ts';
-import type { AccountEvent } from '../api.ts';
-import { fromStore } from '../host.ts';
-import type { EffectCollector } from '../host.ts';
-import type { LogEvent } from '../log.ts';
-import type { LedgerLoaded, LogAccountEffect, LogRequest } from './api.ts';
+ *  them loads the ledger. Spec: DESIGN D15, D33. Not here: when a read or a save is due (../inbox/). @module */
+import { RangeSet } from '../inbox/range-set.ts';
+import type { Inbox, Save } from '../inbox/state.ts';
+import { noteChanged } from '../inbox/steps.ts';
+import type { LedgerRecord } from '../inbox/needs.ts';
+import type { Ranges } from '../inbox/ranges.ts';
+import { STORE_RETRY_MS } from '../resource/clock.ts';
+import type { AccountEvent } from './api.ts';
+import type { EffectCollector } from './host.ts';
+import type { LedgerLoaded, LogAccountEffect, LogRequest } from './log-api.ts';
 import { mergeLedger, shiftLedger, shiftRanges } from './positions.ts';
-import { LogEntry } from './records.ts';
+import { MessageEntry } from './records.ts';
 
 export type Answer = LedgerLoaded | Extract<AccountEvent, { type: `store.${string}` }>;
+
+/** The store doesn't say who has sent a message, so those that come back from it share one order. */
+const fromStore = { senders: [''], traits: { isStorable: true, isForTheMoment: false, routingType: 'chat' } } as const;
 
 /** The pause after a save has failed for now. */
 export const SAVE_RETRY = 'writeRetry log';
@@ -46,7 +46,7 @@ export class LogRequests {
     const { offset } = this;
     this.saving = { entries, lasting };
     if (offset === undefined) return this.#load();
-    const texts = (entries as readonly LogEntry[])
+    const texts = (entries as readonly MessageEntry[])
       .map(({ position, message }) => ({ sequence: position - offset, message }))
       .sort((one, other) => one.sequence - other.sequence);
     this.#ask({ type: 'saveLedger', request: this.#next(), ledger: shiftLedger(ledger, -offset), texts });
@@ -59,7 +59,7 @@ export class LogRequests {
     this.saving = { entries: [], lasting: [] };
     noteChanged(this.#log);
     this.#answerSave(true);
-    this.#note({ type: 'save.wanted' });
+    this.#host.note({ type: 'save.wanted' });
   }
 
   /** Repeats the requests of a process that is gone. */
@@ -92,7 +92,7 @@ export class LogRequests {
   }
 
   get #log(): Inbox {
-    return this.#host.account.log as Inbox;
+    return this.#host.account.log;
   }
 
   #load(): void {
@@ -103,34 +103,30 @@ export class LogRequests {
     const isSaveDue = this.saving !== undefined;
     this.offset = mergeLedger(this.#log.needs, ledger);
     this.#log.isChoiceDue = true;
-    if (this.reading === undefined) this.#note({ type: 'log.unblocked' });
+    if (this.reading === undefined) this.#host.note({ type: 'log.unblocked' });
     else this.#answerRead([], []);
     if (isSaveDue) this.saveAgain();
   }
 
   #takeTexts({ messages, more }: Extract<Answer, { type: 'store.loaded' }>): void {
     const [offset, asked] = [this.offset as number, new RangeSet(this.reading)];
-    const entryOf = ({ sequence, message }: (typeof messages)[number]): LogEntry =>
-      Object.assign(new LogEntry(message, fromStore.traits, fromStore.senders), { position: sequence + offset });
+    const entryOf = ({ sequence, message }: (typeof messages)[number]): MessageEntry =>
+      Object.assign(new MessageEntry(message, fromStore.traits, fromStore.senders), { position: sequence + offset });
     const found = messages.map(entryOf).filter(({ position }) => asked.has(position));
     this.#answerRead((more ? asked.intersection(RangeSet.upTo(found.at(-1)?.position ?? 0)) : asked).ranges, found);
   }
 
-  #answerRead(positions: Ranges, found: readonly LogEntry[] | undefined): void {
+  #answerRead(positions: Ranges, found: readonly MessageEntry[] | undefined): void {
     if (this.reading === undefined) return;
     this.reading = undefined;
-    this.#note({ type: 'read.answered', positions: new RangeSet(positions), found });
+    this.#host.note({ type: 'read.answered', positions: new RangeSet(positions), found });
   }
 
   #answerSave(isDone: boolean): void {
     const save = this.saving as Save;
     this.#host.endTimer(SAVE_RETRY);
     this.saving = undefined;
-    this.#note({ type: 'save.answered', save, isDone });
-  }
-
-  #note(event: LogEvent): void {
-    noteLog(this.#host, this.#host.account, event);
+    this.#host.note({ type: 'save.answered', save, isDone });
   }
 
   #next(): number {

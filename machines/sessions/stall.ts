@@ -35,12 +35,6 @@ type StallTag = 'reading' | 'stalled';
  *  tab.getSnapshot().value; // 'stalled' */
 export const stallMachine = setup({
   types: { events: {} as StallEvent, tags: '' as StallTag, meta: {} as Cite },
-  actions: {
-    /** Offer the unconfirmed messages to the account's other sessions. */
-    offerNow: () => {},
-    /** Offer them when a session next catches up, since the new client may still opt out. */
-    offerLater: () => {},
-  },
 }).createMachine({
   id: 'stall',
   initial: 'reading',
@@ -60,14 +54,14 @@ export const stallMachine = setup({
       meta: slow,
       on: {
         'socket.unblocked': { target: 'reading', meta: receipt },
-        'client.arrived': { target: 'stalled', meta: choice, actions: 'offerLater' },
+        'client.arrived': { target: 'stalled', meta: choice },
       },
     },
     overdue: {
       description: 'Another client has come, and this one has yet to show that it still reads.',
       meta: choice,
       on: {
-        'socket.blocked': { target: 'stalled', meta: choice, actions: 'offerNow' },
+        'socket.blocked': { target: 'stalled', meta: choice },
         'socket.congested': { target: 'stalled', meta: choice },
         'overdue.cleared': { target: 'reading', meta: receipt },
       },
@@ -77,8 +71,6 @@ export const stallMachine = setup({
       description: 'The client does not take an overdue message. It counts as away, so other sessions are chosen too.',
       meta: choice,
       on: {
-        'socket.blocked': { meta: choice, actions: 'offerNow' },
-        'client.arrived': { meta: choice, actions: 'offerLater' },
         'socket.unblocked': { target: 'overdue', meta: receipt },
         'overdue.cleared': { target: 'blocked', meta: receipt },
       },
@@ -90,5 +82,5 @@ export const stallMachine = setup({
  *  @example
  *  // A second tab has logged in, and the first one doesn't take its next message.
  *  const { state: overdue } = stepStall(stepStall.initial, { type: 'client.arrived' });
- *  stepStall(overdue, { type: 'socket.blocked' }).effects; // [{ type: 'offerNow' }] */
+ *  stepStall(overdue, { type: 'socket.blocked' }).state.value; // 'stalled' */
 export const stepStall = stepOf(stallMachine);

@@ -1,8 +1,8 @@
 /** The effects and events of `stepAccount` where the inbox is a log. They are internal while that is an option. A
- *  message's position is its `sequence`. Spec: DESIGN D33. Not here: all others (../api.ts). @module */
-import type { LedgerRecord } from '../../inbox/needs.ts';
-import type { Ranges } from '../../messages/ranges.ts';
-import type { AccountEffect, AccountEvent } from '../api.ts';
+ *  message's position is its `sequence`. Spec: DESIGN D33. Not here: all others (api.ts). @module */
+import type { LedgerRecord } from '../inbox/needs.ts';
+import type { Ranges } from '../inbox/ranges.ts';
+import type { AccountEffect, AccountEvent } from './api.ts';
 
 /** These stand in for `store`, `load`, `delete` and `setAside`. Any of them may be answered by `store.failed`. */
 export type LogRequest<Message = unknown> =

@@ -1,7 +1,17 @@
 /** The messages that were written to a client without XEP-0198, and that its transport has not yet confirmed. Spec:
- *  RFC 6120 §10.1; decision 0045. Not here: what follows from a confirmation (socket.ts). @module */
-import type { Parcel } from '../entry.ts';
-import { stepStall } from '../stall.ts';
+ *  RFC 6120 §10.1; decision 0045. Not here: what follows from a confirmation (../account/sockets.ts). @module */
+import { stepStall } from './stall.ts';
+
+/** Called once for a stanza, with whether the client has acknowledged it. Without XEP-0198, a write counts instead. */
+export type Receipt = (isReceived: boolean) => void;
+
+/** A stanza on its way to one session. */
+export interface Parcel {
+  /** Its number in the socket's queue, from its write until it is confirmed or lost. */
+  sequence?: number | undefined;
+  /** These are told whether it has left the process. */
+  waiters?: Receipt[];
+}
 
 interface Sizes {
   sizeOf(parcel: Parcel): number;
@@ -16,7 +26,7 @@ export class SocketQueue<P extends Parcel = Parcel> {
   isAsked = false;
   /** The connection is gone, and its unconfirmed messages have been rerouted. */
   isLost = false;
-  /** The state of the stall machine. Only socket.ts advances it, and changes what is overdue. */
+  /** The state of the stall machine. Only sockets.ts advances it, and changes what is overdue. */
   stall = stepStall.initial;
   readonly #parcels: P[] = [];
   readonly #sizes: Sizes;
@@ -62,13 +72,7 @@ export class SocketQueue<P extends Parcel = Parcel> {
 
   /** Numbers a message that is being written. */
   push(parcel: P): void {
-    this.#written += 1;
-    this.attach(parcel);
-  }
-
-  /** Adds a parcel without writing it, so that it is confirmed or lost together with the last write. */
-  attach(parcel: P): void {
-    parcel.sequence = this.#written;
+    parcel.sequence = this.#written += 1;
     this.#parcels.push(parcel);
     this.#length += this.#sizes.sizeOf(parcel);
   }
