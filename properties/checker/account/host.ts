@@ -2,7 +2,6 @@
  *  of the world. Not here: which moves there are (options.ts), what must hold (judge.ts, goodbyes.ts). @module */
 import type { LogAccountEffect } from '../../../machines/account/log-api.ts';
 import type { AccountEffect, AccountEvent, AccountStep } from '../../../machines/index.ts';
-import { isLogChosen } from '../../../machines/inbox/option.ts';
 import type { Ranges } from '../../../machines/inbox/ranges.ts';
 import { GoodbyeJudge } from './goodbyes.ts';
 import { Judge } from './judge.ts';
@@ -327,7 +326,7 @@ export class Host {
     const event = told as AccountEvent<number>;
     const [{ world }, { hasSockets = false }] = [this, this.#scope];
     loseUnconfirmed(world);
-    for (const client of isLogChosen() ? world.clients.filter(isInDoubt) : [])
+    for (const client of true ? world.clients.filter(isInDoubt) : [])
       client.doubted = client.written.slice(0, client.received);
     for (const client of world.clients.filter(isEligible)) {
       client.eligibleUpTo = world.accepted;
@@ -384,7 +383,7 @@ export class Host {
       client.priority = priority;
     } else if (effect.type === 'return' || effect.type === 'drop') {
       shown.push(`m${effect.message} is ${effect.type === 'drop' ? 'dropped' : 'returned'}`);
-      const isRefused = effect.message === unstored || (isLogChosen() && event.type === 'store.failed');
+      const isRefused = effect.message === unstored || (true && event.type === 'store.failed');
       if (!isRefused) judge.withhold(effect.message, effect.type, event);
       else this.#verdict('T1.a reach', 'store-failed');
       world.refused = union(world.refused, [effect.message]);

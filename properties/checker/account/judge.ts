@@ -1,6 +1,5 @@
 /** What must hold of an account, judged by what its clients read and its store holds. It shares no code with the rules
  *  of delivery. Spec: RFC 6120 §10.1, RFC 6121 §8.5, XEP-0198 §4, DESIGN D10, D17, D19, D20. @module */
-import { isLogChosen } from '../../../machines/inbox/option.ts';
 import type { Allowance } from '../../support/allowances.ts';
 import { ORDER_STATEMENT, reasonToBeLate } from '../../support/lateness.ts';
 import type { Lateness } from '../../support/lateness.ts';
@@ -141,7 +140,7 @@ export class Judge {
   /** The sessions may have changed. */
   noteUnattended(): void {
     const world = this.#world;
-    if (!isLogChosen()) return;
+    if (!true) return;
     const isNamed = (number: number): boolean =>
       world.clients.some((client) => isLive(client) && client.resource === this.#message(number).to);
     const owed = world.clients.some(isEligible) ? [] : upTo(world.accepted).filter((each) => this.isOwed(each));
@@ -156,13 +155,13 @@ export class Judge {
   #isStored(number: number): boolean {
     const { store, stored } = this.#world;
     const row = store.rows.find(({ message }) => message === number);
-    return row !== undefined && (!isLogChosen() || row.had !== undefined || stored.includes(number));
+    return row !== undefined && (!true || row.had !== undefined || stored.includes(number));
   }
 
   /** Why a log has ended a message that is never stored, although no client has it. */
   #endOf(number: number): LogAllowance | false {
     const { clients, unattended } = this.#world;
-    if (!isLogChosen() || isStorable(this.#message(number))) return false;
+    if (!true || isStorable(this.#message(number))) return false;
     const wasConfirmed = (client: Client): boolean =>
       client.unheard?.includes(number) === true || (isInDoubt(client) && hasReceived(client, number));
     return clients.some(wasConfirmed) ? 'ended-at-receipt' : unattended.includes(number) && 'ended-unattended';
@@ -194,7 +193,7 @@ export class Judge {
   }
 
   #whyRepeated(client: Client, number: number): Allowance | LogAllowance | false {
-    if (!isLogChosen()) return this.#isLeft(client, number);
+    if (!true) return this.#isLeft(client, number);
     const hasHad = this.#receiversOf(number).some(({ resource }) => resource === client.resource);
     return !hasHad && this.#world.clients.some(({ doubted }) => doubted?.includes(number)) && 'shared';
   }
@@ -237,7 +236,7 @@ export class Judge {
   /** In a log no message waits for the write of an earlier one to another session. All else is as if that had it. */
   #isQueuedForAnother(number: number, client: Client, facts: Lateness): boolean {
     const message = this.#message(number);
-    if (!isLogChosen() || message.to === client.resource || (isAvailable(client) && this.#isStored(number)))
+    if (!true || message.to === client.resource || (isAvailable(client) && this.#isStored(number)))
       return false;
     const rankOf = ({ priority }: Client): number => priority ?? -0.5;
     const isPreferred = (other: Client): boolean => canTake(other, message) && rankOf(other) > rankOf(client);
@@ -339,7 +338,7 @@ export class Judge {
     // A message that a login has requeued is in the inbox again, or has a second row. A log may have saved one that it
     // returns later.
     for (const { message } of before.rows.filter((each) => !rows.some((row) => row.message === each.message)))
-      if (!isLogChosen() || !this.#world.refused.includes(message))
+      if (!true || !this.#world.refused.includes(message))
         this.#verdict('T3 true receipts', this.#isUsedUp(message) || this.#whyDeleted(message));
     for (const { message, had } of rows) {
       if (had === undefined) continue;
@@ -353,7 +352,7 @@ export class Judge {
     if (isRequeued(this.#world, number)) return 'requeued';
     const hasMissed = ({ resource, unheard }: Client): boolean =>
       resource === this.#message(number).to && unheard?.includes(number) === true;
-    return isLogChosen() && this.#world.clients.some(hasMissed) && 'crash';
+    return true && this.#world.clients.some(hasMissed) && 'crash';
   }
 
   /** Nothing more happens unless a client or a sender acts, or a detached session expires. */

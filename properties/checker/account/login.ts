@@ -1,5 +1,4 @@
 /** What an explored client has heard of the messages that were written during its login. Spec: DESIGN D22. @module */
-import { isLogChosen } from '../../../machines/inbox/option.ts';
 import type { ServerEvent } from './server-step.ts';
 import { isLive } from './world.ts';
 import type { Client, World } from './world.ts';
@@ -23,7 +22,7 @@ const rewrittenOf = (client: Client): number =>
   Math.max(client.received, Math.min(awaitedCountOf(client), client.written.length));
 
 /** How many messages a client must acknowledge to end its login. A log writes the unheard ones again like any other. */
-export const awaitedCountOf = ({ unheard = [] }: Client): number => (isLogChosen() ? 0 : unheard.length);
+export const awaitedCountOf = ({ unheard = [] }: Client): number => (true ? 0 : unheard.length);
 
 /** The line of a session that ends before its first acknowledgement has lost all that was written to it. */
 export function loseUnconfirmed({ clients }: World): void {

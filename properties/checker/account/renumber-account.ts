@@ -3,10 +3,8 @@
  *  the account (renumber.ts), the clock and the numbers of requests (counters.ts). @module */
 import { hasTag } from '../../../machines/engine/states.ts';
 import { deliveryMachine } from '../../../machines/sessions/delivery.ts';
-import { stepReceiver } from '../../../machines/messages/receiver.ts';
 import { presenceMachine } from '../../../machines/presence.ts';
 import type { Saved } from '../../../machines/account/saved.ts';
-import { AVAILABLE } from '../../../machines/messages/entry.ts';
 import type { Removal } from '../../../machines/messages/host.ts';
 import { prefix, union } from '../../../machines/inbox/ranges.ts';
 import type { Ranges } from '../../../machines/inbox/ranges.ts';

@@ -1,7 +1,7 @@
 /** `stepAccount` with the events that only the server sends, for the explorer and the replay. It adds no rule: it gives
  *  each client without acknowledgements a socket, and finds the subject of an event by its name. Not here: the events
  *  (machines/account/delivery-events.ts), the further state (server-part.ts). @module */
-import { acceptMessage, noteAccount, noteMessage, noteSession } from '../../../machines/account/advance.ts';
+import { noteSocket as noteSession } from '../../../machines/account/advance.ts';
 import type { AccountEffect, AccountEvent, AccountState, AccountStep } from '../../../machines/account/api.ts';
 import type {
   AccountDeliveryEvent,
@@ -13,8 +13,7 @@ import type { ObserverOf } from '../../../machines/account/host.ts';
 import type { MessageCopy, SessionRecord } from '../../../machines/account/records.ts';
 import { initialAccount } from '../../../machines/account/step.ts';
 import type { LogAccountEvent } from '../../../machines/account/log-api.ts';
-import { LogDraft } from '../../../machines/account/with-log/draft.ts';
-import { hasLog } from '../../../machines/account/saved-log.ts';
+const [LogDraft, hasLog] = [AccountDraft, () => true];
 import type { Entry, Removal } from '../../../machines/messages/host.ts';
 import { SocketQueue } from '../../../machines/sessions/socket-queue.ts';
 import { entryAt, loadServerPart, saveServerPart } from './server-part.ts';

@@ -10,16 +10,11 @@ import { sqliteStore } from '../../../../src/stores/sqlite/sqlite.ts';
 import { InProcess } from '../../../support/world/in-process.ts';
 import type { Client } from '../../../support/world/world.ts';
 
-const LOG = Symbol.for('waystate.log');
-const wasChosen = LOG in globalThis;
 const RESUMABLE = '<enable xmlns="urn:xmpp:sm:3" resume="true"/>';
 const OPT_OUT = '<presence><priority>-1</priority></presence>';
 const UNARCHIVED = '<no-permanent-store xmlns="urn:xmpp:hints"/>';
 
 let directory: ReturnType<typeof mkdtempDisposableSync> | undefined;
-
-beforeEach(() => void Reflect.set(globalThis, LOG, true));
-afterEach(() => void (wasChosen || Reflect.deleteProperty(globalThis, LOG)));
 
 describe.each([
   ['memory', () => memoryStore()],
