@@ -3,7 +3,9 @@
  *  (`waystate/core`). @module waystate/machines */
 export * from '../src/account-host/index.ts';
 export { initialAccount, stepAccount } from './account/step.ts';
-export type { AccountEffect, AccountEvent, AccountSettings, AccountState, AccountStep } from './account/api.ts';
+export type {
+  AccountEffect, AccountEvent, AccountLedger, AccountSettings, AccountState, AccountStep,
+} from './account/api.ts';
 export { initialResource, stepResource } from './resource/step.ts';
 export { isAvailable, recipientsOf } from './resource/recipients.ts';
 export type { ResourceSnapshot } from './resource/actor.ts';

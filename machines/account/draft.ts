@@ -7,12 +7,11 @@ import { isIdle } from '../inbox/storage.ts';
 import { messageTypeOf } from '../resource/recipients.ts';
 import type { MessageTraits } from '../vocabulary.ts';
 import { whetherToBare, whetherToFull } from '../whether.ts';
-import { advanceSession } from './advance.ts';
+import { advanceSession, noteLog } from './advance.ts';
 import type { SessionStepEvent } from './advance.ts';
 import type { AccountEffect, AccountEvent, AccountState } from './api.ts';
 import type { TimerKind } from './contract.ts';
 import { EffectCollector } from './host.ts';
-import type { LogAccountEvent } from './log-api.ts';
 import { logTimerOf } from './log-ports.ts';
 import { unloadedLedger } from './positions.ts';
 import { MessageEntry, SessionRecord, timerOf } from './records.ts';
@@ -43,10 +42,10 @@ export class AccountDraft extends EffectCollector {
 
   /** @returns the effects; undefined if the event means nothing
    *  @throws TypeError for a malformed event */
-  step(event: LogAccountEvent): readonly AccountEffect[] | undefined {
+  step(event: AccountEvent): readonly AccountEffect[] | undefined {
     const { account } = this;
     this.derive();
-    checkEvent(event as AccountEvent, account.table);
+    checkEvent(event, account.table);
     account.at += 1;
     if (!this.takeEvent(event)) return void (account.at -= 1);
     return this.finish();
@@ -84,7 +83,7 @@ export class AccountDraft extends EffectCollector {
     return session.reader !== undefined || session.isReachable || isAwaited;
   }
 
-  protected takeEvent(event: LogAccountEvent): boolean {
+  protected takeEvent(event: AccountEvent): boolean {
     const { account } = this;
     switch (event.type) {
       case 'server.restarted':
@@ -138,7 +137,10 @@ export class AccountDraft extends EffectCollector {
     if (reach.reach === 'bounce') this.returnToSender(entry);
     else if (reach.reach === 'drop') this.effects.push({ type: 'drop', message, rule: reach.rule });
     else if (reach.reach === 'store' && !traits.isStorable) this.dropUnstorable(message);
-    else this.note({ type: 'message.accepted', entry, reach });
+    else {
+      const bounce = (isTaken: unknown): unknown => isTaken === false && this.returnToSender(entry);
+      noteLog(this, this.account, { type: 'message.accepted', entry, reach }, bounce);
+    }
     return true;
   }
 

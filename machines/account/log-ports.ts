@@ -13,7 +13,7 @@ const NAMES = 32;
 export const logTimerOf = (timer: string): string => `${timer} log`;
 
 export function portsOf(host: EffectCollector): Ports {
-  const [{ requests }, { pageSize, window, offlineWait }] = [host, host.account.settings];
+  const [{ requests }, { pageSize, window, offlineWait, offlineLimit }] = [host, host.account.settings];
   /** Only an archived message is in doubt after its login, so the margin decides nothing. */
   const runTimer =
     (type: 'startTimer' | 'cancelTimer') => (subject: Inbox | Reader, timer: InboxTimer | ReaderTimer) => {
@@ -23,8 +23,15 @@ export function portsOf(host: EffectCollector): Ports {
       else host.beginTimer(name, delayOf(timer, offlineWait) as number);
     };
   return {
-    // The store refuses a save if the user has too many messages.
-    limits: { waiting: Infinity, names: NAMES, page: Math.min(pageSize, window), setsAside: true },
+    limits: {
+      // The stored messages can't be counted until the ledger is loaded, which applies the limit too (requests.ts).
+      get waiting() {
+        return requests.offset === undefined ? Infinity : offlineLimit;
+      },
+      names: NAMES,
+      page: Math.min(pageSize, window),
+      setsAside: true,
+    },
     canWrite: (session: SessionRecord) => session.canWrite && !session.isDisconnected,
     canCatchUp: () => true,
     filterOf: () => undefined,

@@ -6,13 +6,13 @@ import { noteChanged } from '../inbox/steps.ts';
 import type { LedgerRecord } from '../inbox/needs.ts';
 import type { Ranges } from '../inbox/ranges.ts';
 import { STORE_RETRY_MS } from '../resource/clock.ts';
-import type { AccountEvent } from './api.ts';
+import type { AccountEffect, AccountEvent } from './api.ts';
 import type { EffectCollector } from './host.ts';
-import type { LedgerLoaded, LogAccountEffect, LogRequest } from './log-api.ts';
 import { mergeLedger, shiftLedger, shiftRanges } from './positions.ts';
 import { MessageEntry } from './records.ts';
 
-export type Answer = LedgerLoaded | Extract<AccountEvent, { type: `store.${string}` }>;
+export type StoreRequest<Message = unknown> = Extract<AccountEffect<Message>, { request: number }>;
+export type Answer<Message = unknown> = Extract<AccountEvent<Message>, { request: number }>;
 
 /** The store doesn't say who has sent a message, so those that come back from it share one order. */
 const fromStore = { senders: [''], traits: { isStorable: true, isForTheMoment: false, routingType: 'chat' } } as const;
@@ -29,7 +29,7 @@ export class LogRequests {
   reading: Ranges | undefined;
   saving: Omit<Save, 'ledger'> | undefined;
   /** What the store has not answered. */
-  readonly asked = new Map<number, LogRequest['type']>();
+  readonly asked = new Map<number, StoreRequest['type']>();
   readonly #host: EffectCollector;
 
   constructor(host: EffectCollector) {
@@ -84,7 +84,7 @@ export class LogRequests {
     return true;
   }
 
-  #takeFailure(type: LogRequest['type'], isTemporary: boolean): void {
+  #takeFailure(type: StoreRequest['type'], isTemporary: boolean): void {
     const isOfSave = type !== 'readTexts' && this.saving !== undefined;
     if (type !== 'saveLedger') this.#answerRead([], undefined);
     if (isOfSave && isTemporary) this.#host.beginTimer(SAVE_RETRY, STORE_RETRY_MS);
@@ -102,10 +102,23 @@ export class LogRequests {
   #takeLedger(ledger: LedgerRecord): void {
     const isSaveDue = this.saving !== undefined;
     this.offset = mergeLedger(this.#log.needs, ledger);
+    this.#returnSurplus();
     this.#log.isChoiceDue = true;
     if (this.reading === undefined) this.#host.note({ type: 'log.unblocked' });
     else this.#answerRead([], []);
     if (isSaveDue) this.saveAgain();
+  }
+
+  /** Returns the newest messages that no session holds, as far as the ledger shows them to be beyond the limit. */
+  #returnSurplus(): void {
+    const { needs, held, unsaved, ports } = this.#log;
+    const surplus = needs.open.size - held - ports.limits.waiting;
+    if (surplus <= 0) return;
+    const waiting = [...unsaved].filter(({ position, copies }) => needs.isOpen(position) && copies.length === 0);
+    for (const entry of waiting.sort((one, other) => one.position - other.position).slice(-surplus)) {
+      needs.advance(entry.position, { type: 'sessions.gone' });
+      ports.returnToSender(entry);
+    }
   }
 
   #takeTexts({ messages, more }: Extract<Answer, { type: 'store.loaded' }>): void {
@@ -133,8 +146,8 @@ export class LogRequests {
     return (this.#host.account.lastRequest += 1);
   }
 
-  #ask(request: LogRequest): void {
+  #ask(request: StoreRequest): void {
     this.asked.set(request.request, request.type);
-    (this.#host.effects as LogAccountEffect[]).push(request);
+    this.#host.effects.push(request);
   }
 }

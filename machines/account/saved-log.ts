@@ -11,11 +11,10 @@ import { stepTexts } from '../inbox/texts.ts';
 import { isAvailable } from '../inbox/choice.ts';
 import type { Ranges } from '../inbox/ranges.ts';
 import { resolve } from '../resource/saved.ts';
-import type { LogRequest } from './log-api.ts';
 import { unloadedLedger } from './positions.ts';
 import { MessageEntry } from './records.ts';
 import type { AccountRecord, SessionRecord } from './records.ts';
-import type { LogRequests } from './requests.ts';
+import type { LogRequests, StoreRequest } from './requests.ts';
 
 type SavedCopy = Pick<Copy, 'stage' | 'reason' | 'repeats' | 'isSpare' | 'isFinal'> & { readonly session: string };
 
@@ -53,7 +52,7 @@ interface SavedLog {
 export interface SavedInbox {
   readonly log: SavedLog;
   readonly messages: readonly SavedEntry[];
-  readonly requests: readonly Pick<LogRequest, 'request' | 'type'>[];
+  readonly requests: readonly Pick<StoreRequest, 'request' | 'type'>[];
 }
 
 /** The log of an account that has not asked its store anything. */

@@ -11,6 +11,7 @@ const defaults: AccountSettings = {
   pageSize: 100,
   queueLimit: 10_000,
   window: 100,
+  offlineLimit: 1_000,
 };
 
 /** The window of an account that sets none. */

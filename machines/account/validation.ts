@@ -17,9 +17,19 @@ const isPage = (value: unknown): boolean =>
     (each, index, all) =>
       isCount(each?.sequence)
       && (each?.sequence ?? 0) > (all[index - 1]?.sequence ?? 0)
-      && each?.message !== undefined
-      && (each.had === undefined || Array.isArray(each.had)),
+      && each?.message !== undefined,
   );
+
+const isRanges = (value: unknown, head: number): boolean =>
+  Array.isArray(value)
+  && (value as Partial<Ranges>).every((each) => isCount(each?.after) && isCount(each?.upTo) && each!.upTo <= head);
+
+function isLedger(value: unknown): boolean {
+  const { head, open, aside, had } = Object(value) as LedgerRecord;
+  const isName = (each: unknown): boolean => Array.isArray(each) && isText(each[0]) && isRanges(each[1], head);
+  if (!isCount(head) || head > STORED_HEAD) return false;
+  return isRanges(open, head) && isRanges(aside, head) && Array.isArray(had) && had.every(isName);
+}
 
 type Field = readonly [isRight: (value: unknown) => boolean, what: string];
 
@@ -52,9 +62,10 @@ const fields: Readonly<Partial<Record<AccountEvent['type'], Readonly<Record<stri
   },
   'messages.received': { session: text, upTo: count },
   'messages.read': { session: text, upTo: count },
+  'ledger.loaded': { request: count, ledger: [isLedger, '{ head, open, aside, had }, with no range beyond the head,'] },
   'store.loaded': {
     request: count,
-    messages: [isPage, 'an array of { sequence, message, had? }, whose sequences grow from 1 on,'],
+    messages: [isPage, 'an array of { sequence, message }, whose sequences grow from 1 on,'],
     more: [(value) => typeof value === 'boolean', 'true or false'],
   },
   'store.done': { request: count },
@@ -65,33 +76,15 @@ const fields: Readonly<Partial<Record<AccountEvent['type'], Readonly<Record<stri
   'timer.expired': { timer: text },
 };
 
-const isRanges = (value: unknown, head: number): boolean =>
-  Array.isArray(value)
-  && (value as Partial<Ranges>).every((each) => isCount(each?.after) && isCount(each?.upTo) && each!.upTo <= head);
-
-function isLedger(value: unknown): boolean {
-  const { head, open, aside, had } = Object(value) as LedgerRecord;
-  const isName = (each: unknown): boolean => Array.isArray(each) && isText(each[0]) && isRanges(each[1], head);
-  if (!isCount(head) || head > STORED_HEAD) return false;
-  return isRanges(open, head) && isRanges(aside, head) && Array.isArray(had) && had.every(isName);
-}
-
-/** An account with a log has one further event. */
-const fieldsWithLog: typeof fields & Record<'ledger.loaded', Readonly<Record<string, Field>>> = {
-  ...fields,
-  'ledger.loaded': { request: count, ledger: [isLedger, '{ head, open, aside, had }, with no range beyond the head,'] },
-};
-
 /** The types of all events of an account. */
 export const eventTypes = ({ entries }: Table): string[] => [...new Set(Object.keys({ ...fields, ...entries }))];
 
 /** @throws TypeError for what is not an event of an account */
 export function checkEvent(event: AccountEvent, { entries }: Table): void {
-  const known = fieldsWithLog;
   const type = (event as AccountEvent | undefined)?.type;
-  if (type === undefined || !(Object.hasOwn(known, type) || Object.hasOwn(entries, type)))
+  if (type === undefined || !(Object.hasOwn(fields, type) || Object.hasOwn(entries, type)))
     throw new TypeError(`An account has no event of the type '${String(type)}'.`);
-  for (const [name, [isRight, what]] of Object.entries(known[type] ?? ofClient))
+  for (const [name, [isRight, what]] of Object.entries(fields[type] ?? ofClient))
     if (!isRight(event[name as keyof AccountEvent]))
       throw new TypeError(`The event '${type}' needs ${what} as its \`${name}\`.`);
   if (event.type === 'store.loaded' && event.more && event.messages.length === 0)

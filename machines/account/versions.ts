@@ -69,8 +69,9 @@ function sizeOf({ log, sessions }: AccountRecord): number {
 
 /** A host may use its event, or the rows of a page, again. */
 function copyOf(event: AccountEvent): AccountEvent {
-  if (event.type !== 'store.loaded') return 'ledger' in event ? structuredClone(event) : { ...event };
-  return { ...event, messages: event.messages.map((each) => ({ ...each, had: each.had && [...each.had] })) };
+  if (event.type === 'ledger.loaded') return structuredClone(event);
+  if (event.type === 'store.loaded') return { ...event, messages: event.messages.map((each) => ({ ...each })) };
+  return { ...event };
 }
 
 function stateOf(account: AccountRecord, saved: () => AccountState, version: number): AccountState {
