@@ -6,7 +6,7 @@ export const lifecycles: readonly string[] = ['session', 'presence', 'route'];
 const members: Readonly<Record<string, readonly string[]>> = {
   'The three lifecycles': lifecycles,
   Resource: ['visit', 'directed-presence', 'acknowledged', 'roster', 'iq'],
-  Messages: ['inbox', 'receiver', 'delivery', 'login'],
+  Messages: ['message', 'ledger', 'reader', 'texts', 'delivery', 'login'],
   Account: ['subscription', 'missed', 'notification', 'removal'],
   Streams: ['stream', 'transport', 'stall', 'bosh', 'link', 'peer', 'component'],
   Rooms: ['room', 'occupant', 'residence', 'subscriber'],

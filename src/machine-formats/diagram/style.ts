@@ -29,7 +29,8 @@ export const hueOf: Readonly<Record<string, keyof typeof hues>> = {
   session: 'orange', notification: 'orange', missed: 'orange', removal: 'orange',
   presence: 'green', 'directed-presence': 'green',
   subscription: 'purple', roster: 'purple',
-  route: 'violet', delivery: 'violet', inbox: 'violet', receiver: 'violet', login: 'violet',
+  route: 'violet', delivery: 'violet', login: 'violet',
+  message: 'violet', ledger: 'violet', reader: 'violet', texts: 'violet',
   room: 'sky', occupant: 'sky', residence: 'sky', subscriber: 'sky', visit: 'sky',
   iq: 'grey', home: 'grey', shutdown: 'grey',
 };

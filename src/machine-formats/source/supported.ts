@@ -35,7 +35,9 @@ const hostDelays: Readonly<Partial<Record<string, readonly string[]>>> = {
   bosh: ['waitTimeout', 'inactivityTimeout', 'lingerTimeout'],
   notification: ['pushDelay', 'resumptionTimeout'],
   acknowledged: ['ackDelay'],
-  delivery: ['offlineWait'],
+  ledger: ['saveDelay'],
+  reader: ['offlineWait'],
+  texts: ['readTimeout', 'storeRetry'],
   login: ['loginWait', 'loginTimeout'],
   iq: ['requestTimeout'],
 };
