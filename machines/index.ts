@@ -20,6 +20,10 @@ export { wires } from './wires.ts';
 
 export { acknowledgedMachine, stepAcknowledged } from './resource/acknowledged.ts';
 export { componentMachine, stepComponent } from './streams/component.ts';
+export { messageMachine, stepMessage } from './inbox/message.ts';
+export { ledgerMachine, stepLedger } from './inbox/ledger.ts';
+export { readerMachine, stepReader } from './inbox/reader.ts';
+export { stepTexts, textsMachine } from './inbox/texts.ts';
 export { deliveryMachine, stepDelivery } from './sessions/delivery.ts';
 export { loginMachine, stepLogin } from './sessions/login.ts';
 export { directedPresenceMachine, stepDirectedPresence } from './resource/directed-presence.ts';

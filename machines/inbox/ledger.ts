@@ -19,7 +19,14 @@ const fails = { spec: ['XEP-0198 §4', 'DESIGN D15'] } as const;
 const onDue = { target: 'saving', meta: saves, actions: 'save' } as const;
 const onFailure = { target: 'failed', meta: fails, actions: 'returnUnsaved' } as const;
 
-/** The statechart; {@link stepLedger} advances it. */
+/** The statechart; {@link stepLedger} advances it.
+ *  @example
+ *  import { createActor } from 'xstate';
+ *  const ledger = createActor(ledgerMachine).start();
+ *  ledger.send({ type: 'ledger.changed' });
+ *  ledger.send({ type: 'save.wanted' });
+ *  ledger.send({ type: 'ledger.changed' });
+ *  ledger.getSnapshot().value; // 'outdated' */
 export const ledgerMachine = setup({
   types: { events: {} as LedgerEvent, tags: '' as 'saved' | 'changed', meta: {} as Cite },
   actions: {
@@ -70,5 +77,8 @@ export const ledgerMachine = setup({
   },
 });
 
-/** Advances the ledger of one account by one event; performs nothing. */
+/** Advances the ledger of one account by one event; performs nothing.
+ *  @example
+ *  const { state: changed } = stepLedger(stepLedger.initial, { type: 'ledger.changed' });
+ *  stepLedger(changed, { type: 'save.wanted' }).effects.at(-1); // { type: 'save' } */
 export const stepLedger = stepOf(ledgerMachine);

@@ -30,7 +30,12 @@ const fate = { spec: 'DESIGN D7' } as const;
 /** What the ledger asks of a state. */
 type MessageTag = 'open' | 'aside' | 'received';
 
-/** The statechart; {@link stepMessage} advances it. */
+/** The statechart; {@link stepMessage} advances it.
+ *  @example
+ *  import { createActor } from 'xstate';
+ *  const chat = createActor(messageMachine).start();
+ *  chat.send({ type: 'copy.seen' });
+ *  chat.getSnapshot().value; // 'aside' */
 export const messageMachine = setup({
   types: { events: {} as MessageEvent, tags: '' as MessageTag, meta: {} as Cite },
 }).createMachine({
@@ -71,5 +76,8 @@ export const messageMachine = setup({
   },
 });
 
-/** Advances one message of a log by one event; performs nothing. */
+/** Advances one message of a log by one event; performs nothing.
+ *  @example
+ *  const { state: received } = stepMessage(stepMessage.initial, { type: 'copy.received' });
+ *  stepMessage(received, { type: 'receipt.withdrawn' }).state.value; // 'open' */
 export const stepMessage = stepOf(messageMachine);

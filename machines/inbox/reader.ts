@@ -33,7 +33,13 @@ const onEnd = { 'session.ended': { target: 'ended', meta: drain } } as const;
 /** What the writer asks of a state. */
 type ReaderTag = 'waiting' | 'takesEarlier' | 'fetching' | 'ended';
 
-/** The statechart; {@link stepReader} advances it. */
+/** The statechart; {@link stepReader} advances it.
+ *  @example
+ *  import { createActor } from 'xstate';
+ *  const script = createActor(readerMachine).start();
+ *  script.send({ type: 'session.bound' });
+ *  script.send({ type: 'message.due' });
+ *  script.getSnapshot().value; // 'reading' */
 export const readerMachine = setup({
   types: { events: {} as ReaderEvent, tags: '' as ReaderTag, meta: {} as Cite },
   actions: {
@@ -104,5 +110,8 @@ export const readerMachine = setup({
   },
 });
 
-/** Advances one session as a reader by one event; performs nothing. */
+/** Advances one session as a reader by one event; performs nothing.
+ *  @example
+ *  const { state: waiting } = stepReader(stepReader.initial, { type: 'session.bound' });
+ *  stepReader(waiting, { type: 'client.available' }).state.hasTag('takesEarlier'); // true */
 export const stepReader = stepOf(readerMachine);

@@ -13,7 +13,13 @@ export type TextsEvent =
 const order = { spec: 'RFC 6120 §10.1' } as const;
 const late = { spec: 'DESIGN D28' } as const;
 
-/** The statechart; {@link stepTexts} advances it. */
+/** The statechart; {@link stepTexts} advances it.
+ *  @example
+ *  import { createActor } from 'xstate';
+ *  const texts = createActor(textsMachine).start();
+ *  texts.send({ type: 'read.asked' });
+ *  texts.send({ type: 'read.answered' });
+ *  texts.getSnapshot().value; // 'idle' */
 export const textsMachine = setup({
   types: { events: {} as TextsEvent, tags: '' as 'idle' | 'asked' | 'failed', meta: {} as Cite },
   actions: {
@@ -56,5 +62,8 @@ export const textsMachine = setup({
   },
 });
 
-/** Advances the reading of one account's texts by one event; performs nothing. */
+/** Advances the reading of one account's texts by one event; performs nothing.
+ *  @example
+ *  const { state: reading } = stepTexts(stepTexts.initial, { type: 'read.asked' });
+ *  stepTexts(reading, { type: 'read.failed' }).state.value; // 'failed' */
 export const stepTexts = stepOf(textsMachine);

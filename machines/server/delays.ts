@@ -2,7 +2,9 @@
 import type { AnyStateMachine } from 'xstate';
 import { defaultDelay } from '../engine/delays.ts';
 import { notificationMachine } from '../account/notification.ts';
+import { ledgerMachine } from '../inbox/ledger.ts';
 import { readerMachine } from '../inbox/reader.ts';
+import { textsMachine } from '../inbox/texts.ts';
 import { loginMachine } from '../sessions/login.ts';
 import { acknowledgedMachine } from '../resource/acknowledged.ts';
 import { iqMachine } from '../resource/iq.ts';
@@ -20,6 +22,9 @@ const byName = <Name extends string>(machines: Readonly<Record<Name, AnyStateMac
 export const delayOwners = byName({
   pushDelay: notificationMachine,
   offlineWait: readerMachine,
+  saveDelay: ledgerMachine,
+  readTimeout: textsMachine,
+  storeRetry: textsMachine,
   loginWait: loginMachine,
   loginTimeout: loginMachine,
   ackDelay: acknowledgedMachine,

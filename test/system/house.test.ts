@@ -13,10 +13,6 @@ import { hooksOf } from '../../docs/tools/modules.ts';
 import { defaultConfig } from '../../src/core/config/config.ts';
 import { createCore, kernelIn } from '../../src/core/server.ts';
 import { TaskRunner } from '../../src/core/kernel/task-runner.ts';
-import { stepLedger } from '../../machines/inbox/ledger.ts';
-import { stepMessage } from '../../machines/inbox/message.ts';
-import { stepReader } from '../../machines/inbox/reader.ts';
-import { stepTexts } from '../../machines/inbox/texts.ts';
 import { catalogue, machineFile } from '../../machines/catalogue.ts';
 
 const modules = [...files, ...pageModules];
@@ -240,19 +236,12 @@ describe('names and headers', () => {
   });
 });
 
-/** The machines of the log join the catalogue when the server runs them by default. */
-const ofLog = [stepLedger, stepMessage, stepReader, stepTexts].map((step) => ({
-  name: step.machine.id,
-  step,
-  alphabet: step.machine.events.map((type) => ({ type })),
-})) as unknown as typeof catalogue;
-
 describe('machines', () => {
   test('every machine is in the catalogue, under its file\'s name', () => {
     const isStatechart = (file: string): boolean => /\bcreateMachine\(/.test(withoutComments(sourceOf(file)));
     const statecharts = files.filter((file) => isIn(file, 'machines') && !isIn(file, 'machines/engine'))
       .filter(isStatechart);
-    const listed = [...catalogue.map(({ name }) => machineFile(name)), ...ofLog.map(({ name }) => `machines/inbox/${name}.ts`)];
+    const listed = catalogue.map(({ name }) => machineFile(name));
     expect(listed.sort()).toEqual(statecharts.sort());
   });
 
@@ -264,7 +253,7 @@ describe('machines', () => {
   const isCited = (meta: unknown): boolean => [(meta as { spec?: string | string[] } | undefined)?.spec ?? []].flat().length > 0
     && [(meta as { spec: string | string[] }).spec].flat().every((spec) => citation.test(spec));
 
-  test.each([...catalogue, ...ofLog])('$name: every state has a description and a section, every transition a section', ({ step }) => {
+  test.each(catalogue)('$name: every state has a description and a section, every transition a section', ({ step }) => {
     const faults = nodesOf(step.machine.root).flatMap((node) => [
       ...(node === step.machine.root || (node.description !== undefined && isCited(node.meta)) ? [] : [node.id]),
       ...transitionsOf(node).filter(({ meta }) => !isCited(meta)).map(({ eventType }) => `${node.id} on ${eventType}`),
@@ -282,7 +271,7 @@ describe('machines', () => {
     expect(comparing).toEqual([]);
   });
 
-  test.each([...catalogue, ...ofLog])('$name: every state can be reached, and every event of the alphabet means something somewhere (T12)', ({ step, alphabet }) => {
+  test.each(catalogue)('$name: every state can be reached, and every event of the alphabet means something somewhere (T12)', ({ step, alphabet }) => {
     const seen = new Map([[JSON.stringify([step.initial.value, step.initial.context]), step.initial]]);
     const meant = new Set<string>();
     for (const state of seen.values()) {

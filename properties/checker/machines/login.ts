@@ -2,7 +2,7 @@
  *  XEP-0198 §4, DESIGN D22. Not here: the messages themselves, which the exploration of an account follows. @module */
 import type { LoginEvent } from '../../../machines/sessions/login.ts';
 import { checkAlone, due, timesOut } from './alone.ts';
-import type { Occurrence } from './alone.ts';
+import type { Memory, Occurrence } from './alone.ts';
 
 /** `isWaiting`: the client may be deaf. `hasSpoken`: it has sent an element. `isUncounted`: it may yet enable
  *  acknowledgements as a part of its login. `owesAck`: it has done so behind an early message. */
@@ -10,12 +10,13 @@ type Field = 'isBound' | 'isWaiting' | 'hasSpoken' | 'isUncounted' | 'owesAck' |
 
 const statements = {
   'T1.e short wait':
-    'Stanzas are held back exactly while a timer runs, and are released at its end or at the first element other than '
-    + '`<session/>`. Only a `<session/>` that is the first element begins the wait anew (DESIGN D22).',
+    'Stanzas are held back exactly while a timer runs: until its end, or the first element other than `<session/>`. '
+    + 'Only a `<session/>` that is the first element begins the wait anew (DESIGN D22).',
   'T3 early messages':
-    'What was written before that `<session/>` is written again. What was written before `<enabled/>` is asked for. If '
-    + 'the session ends before that write, or before an acknowledgement or closing tag, it is requeued (DESIGN D22).',
-  'early messages are forgotten': 'A timer runs exactly while written messages are remembered (DESIGN D22).',
+    'What was written before that `<session/>` is written again. What was written before `<enabled/>` is asked for, and '
+    + 'is certain with an acknowledgement or the closing tag. The end of a session ends no doubt (DESIGN D22).',
+  'early messages are forgotten':
+    'A timer runs exactly while written messages are in doubt. Its end, presence or `<enabled/>` ends that (DESIGN D22).',
 } as const;
 
 const occurs = (label: string, event: LoginEvent, may?: Occurrence<Field>['may']): Occurrence<Field> => ({
@@ -30,7 +31,9 @@ const expires = (delay: Field, hasSpoken: number): Occurrence<Field> => ({
   may: (memory) => memory[delay] === 1 && memory.hasSpoken === hasSpoken,
 });
 
-const hasEarly = ({ event }: Occurrence<Field>): boolean => 'hasEarly' in event && event.hasEarly === true;
+/** During a wait no message counts as written, since `<session/>` has queued all again. */
+const isAskedFor = ({ event }: Occurrence<Field>, { isWaiting }: Memory<Field>): boolean =>
+  'hasEarly' in event && event.hasEarly === true && isWaiting === 0;
 const endsLogin = (type: string): boolean => /presence.received|acks.enabled|session.ended|loginTimeout/.test(type);
 const endsWait = (type: string): boolean => endsLogin(type) || /element.received|loginWait/.test(type);
 
@@ -67,18 +70,16 @@ export const loginCheck = checkAlone<Field, keyof typeof statements>({
     if (memory.isUncounted === 0) return;
     if (type === 'session.requested' && memory.hasSpoken === 0) memory.isWaiting = 1;
     if (type === 'session.requested' || type === 'element.received') memory.hasSpoken = 1;
+    if (endsLogin(type)) Object.assign(memory, { isUncounted: 0, owesAck: Number(isAskedFor(occurrence, memory)) });
     if (endsWait(type)) memory.isWaiting = 0;
-    if (endsLogin(type)) Object.assign(memory, { isUncounted: 0, owesAck: Number(hasEarly(occurrence)) });
   },
-  due(occurrence, { isWaiting, hasSpoken, isUncounted, owesAck }) {
-    const { type } = occurrence.event;
-    const release = isWaiting === 1 && endsWait(type) ? ['releaseHeld'] : [];
-    const isUnheard = release.length > 0 && hasSpoken === 1 && (type !== 'acks.enabled' || hasEarly(occurrence));
-    const request = isUncounted === 1 && hasEarly(occurrence) ? ['requestAck'] : [];
-    if (type === 'session.ended' && (isUnheard || owesAck === 1))
-      return due('T3 early messages', 'requeueEarly', ...release);
-    if (isUnheard) return due('T3 early messages', 'writeAgain', ...release, ...request);
-    return request.length > 0 ? due('T3 early messages', ...request) : due('T1.e short wait', ...release);
+  due(occurrence, before) {
+    const [{ type }, { hasSpoken, isUncounted, owesAck }] = [occurrence.event, before];
+    if (owesAck === 1 && /ack.received|close.received/.test(type)) return due('T3 early messages', 'confirmEarly');
+    if (isUncounted === 0 || type === 'session.ended') return due('T3 early messages');
+    if (type === 'session.requested' && hasSpoken === 0) return due('T3 early messages', 'writeAgain');
+    if (isAskedFor(occurrence, before)) return due('T3 early messages', 'requestAck');
+    return endsLogin(type) ? due('early messages are forgotten', 'endDoubt') : due('T1.e short wait');
   },
   always: {
     'T1.e short wait': ({ before, after, started }) =>
@@ -94,7 +95,7 @@ export const loginCheck = checkAlone<Field, keyof typeof statements>({
         isUncounted === 1 && (isWaiting === 1 || hasSpoken === 0),
     },
     'T3 early messages': {
-      records: ({ isUncounted, isWaiting }) => isUncounted === 1 && isWaiting === 0,
+      listening: ({ isUncounted, isWaiting, hasSpoken }) => isUncounted === 1 && isWaiting === 0 && hasSpoken === 1,
       awaitsAck: ({ owesAck }) => owesAck === 1,
       complete: ({ isUncounted, owesAck }) => isUncounted + owesAck === 0,
     },

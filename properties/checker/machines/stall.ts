@@ -5,9 +5,6 @@ import { checkAlone, due } from './alone.ts';
 const statements = {
   'stalled for two reasons':
     'A session is stalled exactly while its transport is blocked and a message is overdue (DESIGN D11).',
-  'T3 offered to others':
-    'Its messages are offered to other sessions when an overdue one is reported as blocked, and after a client has '
-    + 'arrived beside a blocked transport; never otherwise (RFC 6121 §8.5.2.1.1).',
 } as const;
 
 /** The stall machine, alone. */
@@ -28,11 +25,7 @@ export const stallCheck = checkAlone<'isBlocked' | 'isOverdue', keyof typeof sta
     if (type.startsWith('socket.')) memory.isBlocked = Number(type !== 'socket.unblocked');
     else memory.isOverdue = Number(type === 'client.arrived');
   },
-  due({ event: { type } }, { isBlocked, isOverdue }) {
-    if (type === 'socket.blocked' && isOverdue === 1) return due('T3 offered to others', 'offerNow');
-    if (type === 'client.arrived' && isBlocked === 1) return due('T3 offered to others', 'offerLater');
-    return due('T3 offered to others');
-  },
+  due: () => due('stalled for two reasons'),
   tags: {
     'stalled for two reasons': {
       reading: ({ isBlocked, isOverdue }) => isBlocked + isOverdue === 0,

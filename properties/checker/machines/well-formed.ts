@@ -29,7 +29,6 @@ const total: Readonly<Record<string, string>> = { subscription: 'RFC 6121 §A.2 
 /** Machines that neither end nor begin again, and why. */
 export const unending: Readonly<Record<string, string>> = {
   roster: 'a resource stays interested until its session ends, and its interest goes with it',
-  receiver: 'a session stays a receiver until its route closes, and the machine goes with it',
   shutdown: 'a core whose links are closed still answers a repeated request, until its driver or node drops it',
 };
 
@@ -37,7 +36,6 @@ export const unending: Readonly<Record<string, string>> = {
 export const boundedByTheWorld: Readonly<Record<string, string>> = {
   route: 'one answer is owed by each room, and the core limits whom a resource may tell (directedLimit)',
   roster: 'each push is a request, and the core limits those (requestLimit)',
-  inbox: 'a session has one copy of a message, and the core limits the sessions of an account (resourceLimit)',
   visit: 'each visit and each request is a presence that the client has sent, and the room answers in order',
 };
 
