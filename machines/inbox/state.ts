@@ -1,6 +1,7 @@
 /** The part of an account's log that is in memory, and its contract with a host. The rules never see a stanza: they
  *  work on its entry, and the host's subclass of the entry has the text. Spec: DESIGN D33. @module */
-import type { TimerEvent } from '../engine/step.ts';
+import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
+import type { Step, Stepper, TimerEvent } from '../engine/step.ts';
 import type { Eligibility } from '../whether.ts';
 import type { PresenceView } from '../which.ts';
 import type { MessageType } from '../vocabulary.ts';
@@ -11,7 +12,6 @@ import { Needs } from './needs.ts';
 import type { LedgerRecord, LoadedLedger } from './needs.ts';
 import { RangeSet } from './range-set.ts';
 import { stepReader } from './reader.ts';
-import type { ReaderEvent } from './reader.ts';
 import { stepTexts } from './texts.ts';
 
 /** What the rules read of one login. The host calls `noteSessionChanged` after each change. */
@@ -182,8 +182,14 @@ export interface Ports {
   secured(entry: Entry): void;
   /** A stanza has left memory. If somebody still needs it, the store has it. */
   left(entry: Entry): void;
-  /** Advances a session's reader in sight of observers. */
-  transit?(session: Session, state: Reader['state'], event: ReaderEvent | TimerEvent): ReturnType<typeof stepReader>;
+  /** Advances a machine of the log in sight of observers. Only a reader has a session. */
+  transit?<M extends AnyStateMachine>(
+    machine: 'ledger' | 'reader' | 'texts',
+    step: Stepper<M>,
+    state: SnapshotFrom<M>,
+    event: EventFrom<M> | TimerEvent,
+    session?: Session,
+  ): Step<M>;
   /** The receipt of a login's copy is taken back. */
   withdrawn?(copy: Copy): void;
   /** Bounces a message that the store has refused, or whose only addressee has gone. */

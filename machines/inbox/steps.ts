@@ -37,7 +37,8 @@ function runTimer({ ports }: Inbox, subject: Inbox | Reader, { type, params }: S
 
 export function advanceReader(reader: Reader, event: ReaderEvent | TimerEvent): void {
   const { inbox, session, state: before } = reader;
-  const { state, effects } = inbox.ports.transit?.(session, before, event) ?? stepReader(before, event);
+  const { state, effects } =
+    inbox.ports.transit?.('reader', stepReader, before, event, session) ?? stepReader(before, event);
   reader.state = state;
   for (const effect of effects) {
     if (effect.type === 'startTimer' || effect.type === 'cancelTimer') runTimer(inbox, reader, effect);
@@ -53,7 +54,8 @@ export function endWait(reader: Reader): void {
 }
 
 export function advanceTexts(inbox: Inbox, event: TextsEvent | TimerEvent): void {
-  const { state, effects } = stepTexts(inbox.texts, event);
+  const { ports, texts: before } = inbox;
+  const { state, effects } = ports.transit?.('texts', stepTexts, before, event) ?? stepTexts(before, event);
   inbox.texts = state;
   for (const effect of effects) {
     if (effect.type === 'rewind') inbox.isChoiceDue = true;
@@ -63,7 +65,8 @@ export function advanceTexts(inbox: Inbox, event: TextsEvent | TimerEvent): void
 
 /** @returns the effect that is left to the caller, if any */
 export function advanceLedger(inbox: Inbox, event: LedgerEvent | TimerEvent): 'save' | 'returnUnsaved' | undefined {
-  const { state, effects } = stepLedger(inbox.ledger, event);
+  const { ports, ledger: before } = inbox;
+  const { state, effects } = ports.transit?.('ledger', stepLedger, before, event) ?? stepLedger(before, event);
   inbox.ledger = state;
   let rest: 'save' | 'returnUnsaved' | undefined;
   for (const effect of effects) {

@@ -1,9 +1,10 @@
 /** Makes the core the host of one account's log. Not here: what each port promises (machines/inbox/state.ts).
  *  @module */
 import { parse } from 'ltx';
+import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
 import { noteLog } from '../../../machines/account/advance.ts';
+import type { Step, Stepper, TimerEvent } from '../../../machines/engine/step.ts';
 import type { RangeSet } from '../../../machines/inbox/range-set.ts';
-import { stepReader } from '../../../machines/inbox/reader.ts';
 import { Reader } from '../../../machines/inbox/state.ts';
 import type {
   Copy,
@@ -95,11 +96,15 @@ export class LogPorts implements Ports {
   }
 
   /** The full JID of a closed session may be another's, to which observers would attribute the step. */
-  transit(
-    { jid, isClosed }: Resource,
-    ...[state, event]: Parameters<typeof stepReader>
-  ): ReturnType<typeof stepReader> {
-    return isClosed ? stepReader(state, event) : this.#kernel.transit('reader', jid, stepReader, state, event);
+  transit<M extends AnyStateMachine>(
+    machine: string,
+    step: Stepper<M>,
+    state: SnapshotFrom<M>,
+    event: EventFrom<M> | TimerEvent,
+    session?: Resource,
+  ): Step<M> {
+    if (session?.isClosed === true) return step(state, event);
+    return this.#kernel.transit(machine, (session ?? this.#account).jid, step, state, event);
   }
 
   withdrawn(copy: Copy): void {
