@@ -27,6 +27,8 @@ export interface Exported {
   readonly secret: string;
   /** The keys of the account's private documents, which a store has no operation to list. */
   readonly privateKeys: readonly string[];
+  /** No client gets a set-aside message that has aged since before this time, in milliseconds since the epoch. */
+  readonly asideSince: number;
 }
 
 const page = { isLast: false, limit: 1_000, maxLength: 1_000_000 };
@@ -117,12 +119,13 @@ async function* documents({ store, account, privateKeys }: Exported): AsyncGener
 }
 
 /** Messages that are set aside are included: they still wait for a client with presence. */
-async function* offline({ store, account, secret }: Exported): AsyncGenerator<string> {
+async function* offline({ store, account, secret, asideSince }: Exported): AsyncGenerator<string> {
   const ids = new ArchiveIds(secret, account);
   yield '<offline-messages>';
   for (let after = 0, more = true; more;) {
     const read = await store.perform({ op: 'offline.read', account, after, maxBytes: page.maxLength });
-    for (const { xml, at, archived, formerId } of read.messages) {
+    for (const { xml, at, archived, formerId, aside } of read.messages) {
+      if (aside !== undefined && aside.at < asideSince) continue;
       const [message, from] = [parse(xml), domainOf(account)];
       if (archived !== undefined)
         message.c('stanza-id', { xmlns: NS.stanzaIds, by: account, id: ids.idOfMessage({ id: archived, formerId }) });

@@ -2,6 +2,7 @@
  *  gone stays in it as a hole, so whatever is counted or listed is a text within its ranges. Not here: what the
  *  requests mean (core/store/inbox-operations.ts). @module */
 import type { LedgerRecord, LoadedLedger } from '../../machines/inbox/needs.ts';
+import { RangeSet } from '../../machines/inbox/range-set.ts';
 import { includes, intersection, lastOf, union, type Ranges } from '../../machines/inbox/ranges.ts';
 import type { LogMessage } from '../core/store/inbox-operations.ts';
 import type { OfflineMessage, OfflinePage, StoreOperations, StoreReply } from '../core/store/store.ts';
@@ -10,9 +11,9 @@ import { pageOf } from './operations.ts';
 /** @internal */
 export type Save = StoreOperations['inbox.save']['request'];
 
-/** So many set-aside messages are counted or checked for holes at most, since the archived ones have no limit.
+/** So many set-aside messages are checked for holes at most, since the archived ones have no limit.
  *  @internal */
-export const mostCounted = 10_000;
+export const mostChecked = 1_000;
 
 /** @internal */
 export const behind = (after: number): Ranges => [{ after, upTo: Number.MAX_SAFE_INTEGER }];
@@ -36,7 +37,24 @@ export function listedIn({ ledger, texts, lasting }: Save): Pick<Save, 'texts' |
   return { texts: texts.filter(({ position }) => includes(listed, position)), lasting: intersection(lasting, listed) };
 }
 
-/** The positions that have a text, in their order; of `aside` the first {@link mostCounted}.
+/** Whether a save that changes no row may leave the bounds on set-aside rows to a later one. To apply them takes a look
+ *  at each row, and a user without presence may have thousands.
+ *  @internal */
+export const mayDeferBounds = ({ aside }: LedgerRecord): boolean => new RangeSet(aside).size > 100;
+
+/** The position up to which two ledgers agree on what is open and what is set aside.
+ *  @internal */
+export function agreedUpTo(first: LedgerRecord, second: LedgerRecord): number {
+  const upTo = (...sets: Ranges[]): number => {
+    const [own = [], other = []] = sets.map((ranges) => ranges.flatMap(({ after, upTo: last }) => [after, last]));
+    let index = 0;
+    while (index < own.length && own[index] === other[index]) index += 1;
+    return Math.min(own[index] ?? Number.MAX_SAFE_INTEGER, other[index] ?? Number.MAX_SAFE_INTEGER);
+  };
+  return Math.min(upTo(openIn(first), openIn(second)), upTo(first.aside, second.aside));
+}
+
+/** The positions that have a text, in their order; of `aside` the first {@link mostChecked}.
  *  @internal */
 export type Found = Readonly<Record<'open' | 'aside' | 'events' | 'invitations', readonly number[]>>;
 
@@ -44,7 +62,7 @@ export type Found = Readonly<Record<'open' | 'aside' | 'events' | 'invitations',
  *  @param head the account's last position
  *  @internal */
 export function loadedLedger(ledger: Pick<LedgerRecord, 'aside' | 'had'>, head: number, found: Found): LoadedLedger {
-  const unchecked = found.aside.length < mostCounted ? [] : behind(found.aside.at(-1) as number);
+  const unchecked = found.aside.length < mostChecked ? [] : behind(found.aside.at(-1) as number);
   const aside = union([...rangesOf(found.aside), ...intersection(ledger.aside, unchecked)]);
   const had = ledger.had.map(([name, positions]) => [name, intersection(positions, aside)] as const);
   return {
@@ -100,6 +118,10 @@ export type LedgerRow = { readonly head: number } & Readonly<Record<'open' | 'as
 export function rowOf({ head, open, aside, had }: LedgerRecord): LedgerRow {
   return { head, open: JSON.stringify(open), aside: JSON.stringify(aside), had: JSON.stringify(had) };
 }
+
+/** The ledger of an account that has saved none: all its messages lie beyond the head.
+ *  @internal */
+export const emptyLedger: LedgerRecord = { head: 0, open: [], aside: [], had: [] };
 
 /** @internal */
 export const ledgerIn = ({ head, open, aside, had }: LedgerRow): LedgerRecord =>

@@ -134,12 +134,6 @@ export interface Room {
   readonly maxLength: number;
 }
 
-/** The resources that have had a message which is set aside, when more have had it: each once, and the last of them where there are many.
- *  @internal */
-export function namesOf(before: readonly string[], more: readonly string[]): readonly string[] {
-  return [...before.filter((name) => !more.includes(name)), ...more].slice(-Math.max(20, more.length));
-}
-
 /** Whether nodes of this owner are those of an account, which has to be there; a service has a domain alone.
  *  @internal */
 export const isAccount = (owner: BareJid): boolean => owner.includes('@');

@@ -1,9 +1,7 @@
-/** Requests and their outcomes as they cross to another thread or process. The usual ones, which archive a message
- *  or set it aside, travel as flat lists that have the text once: to clone those takes a quarter of the time.
- *  @module */
+/** Requests and their outcomes as they cross to another thread or process. The usual ones, which archive a message,
+ *  travel as flat lists that have the text once: to clone those takes a quarter of the time. @module */
 import type { BareJid } from '../../machines/vocabulary.ts';
 import type { ArchiveEntry, ArchiveOutcome } from '../core/store/archive-operations.ts';
-import { accountOf, isAsideAppend, type AsideAppend } from '../core/store/aside-appends.ts';
 import type { StoreReply, StoreRequest } from '../core/store/store.ts';
 
 /** What became of one request.
@@ -13,21 +11,7 @@ export type Outcome<Failure = unknown> = { readonly reply: StoreReply } | { read
 /** A request; or the time and the text of a message, and then the owner and the peer of each of its entries with
  *  its position if it has one, and the event of the last entry if it has one.
  *  @internal */
-export type PackedRequest = StoreRequest | [at: number, xml: string, ...entries: (string | number)[]] | PackedAside;
-
-/** A request that sets a message aside, as the core makes it. */
-type PackedAside = [
-  account: BareJid,
-  /** The message's number in the archive, or the name of its shared text. */
-  source: number | string,
-  room: BareJid | '',
-  xml: string,
-  at: number,
-  asideAt: number,
-  since: number,
-  limit: number,
-  ...had: string[],
-];
+export type PackedRequest = StoreRequest | [at: number, xml: string, ...entries: (string | number)[]];
 
 /** An outcome; or the numbers of entries that were archived and do not wait.
  *  @internal */
@@ -35,7 +19,6 @@ export type PackedOutcome<Failure = unknown> = Outcome<Failure> | number[];
 
 /** @internal */
 export function packRequest(request: StoreRequest): PackedRequest {
-  if (isAsideAppend(request)) return packAside(request) ?? request;
   const first = request.op === 'archive.append' ? request.entries[0] : undefined;
   if (request.op !== 'archive.append' || first === undefined) return request;
   const packed: PackedRequest = [first.at, first.xml];
@@ -54,7 +37,6 @@ export function packRequest(request: StoreRequest): PackedRequest {
 /** @internal */
 export function unpackRequest(packed: PackedRequest): StoreRequest {
   if (!Array.isArray(packed)) return packed;
-  if (isPackedAside(packed)) return unpackAside(packed);
   const [at, xml] = packed;
   const entries: ArchiveEntry[] = [];
   for (let index = 2; index + 1 < packed.length; index += 2) {
@@ -67,36 +49,6 @@ export function unpackRequest(packed: PackedRequest): StoreRequest {
     );
   }
   return { op: 'archive.append', entries };
-}
-
-function packAside(request: AsideAppend): PackedAside | undefined {
-  const { aside, at, xml, limit, screened, room = '' } = request;
-  const source = request.op === 'offline.share' ? request.name : request.archived;
-  // With any other field, it travels as it is.
-  const isUsual = screened === true && limit === aside.limit && Object.keys(request).length === (room === '' ? 8 : 9);
-  if (source === undefined || !isUsual) return undefined;
-  return [accountOf(request), source, room, xml, at, aside.at, aside.since, limit, ...aside.had];
-}
-
-const isPackedAside = (packed: readonly unknown[]): packed is PackedAside => typeof packed[0] === 'string';
-
-function unpackAside([account, source, room, xml, at, asideAt, since, limit, ...had]: PackedAside): StoreRequest {
-  const aside = { had, at: asideAt, since, limit };
-  const request: AsideAppend =
-    typeof source === 'string'
-      ? {
-          op: 'offline.share',
-          room: '' as BareJid,
-          name: source,
-          accounts: [account],
-          at,
-          xml,
-          limit,
-          screened: true,
-          aside,
-        }
-      : { op: 'offline.append', account, archived: source, at, xml, limit, screened: true, aside };
-  return (room === '' ? request : Object.assign(request, { room })) as StoreRequest;
 }
 
 const isArchived = (outcome: ArchiveOutcome): outcome is { readonly id: number } =>

@@ -23,7 +23,6 @@ export const tables = [
   'offline_text',
   'offline',
   'offline_exempt',
-  'aside',
   'ledger',
   'node',
   'item',
@@ -65,6 +64,13 @@ export interface Tables {
   commit(): Promise<void>;
   /** Undoes what is not committed, and lets go of the store. */
   close(): Promise<void>;
+}
+
+/** The rows of a store that is only read, and so may be of an earlier schema.
+ *  @internal */
+export interface Snapshot extends Pick<Tables, 'read'> {
+  /** The pages of the table `aside`, if the schema has it (aside-migration.ts). */
+  readonly aside?: AsyncIterable<readonly Row[]>;
 }
 
 /** Puts all rows of one store in the place of those of another, and commits that.

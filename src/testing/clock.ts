@@ -72,6 +72,14 @@ export class ManualClock implements TestClock, NamedTimers {
     });
   }
 
+  /** Fires a timer before its time; false if it doesn't run. */
+  hasten(name: string): boolean {
+    const timer = this.#waiting.get(name);
+    this.#waiting.delete(name);
+    timer?.fired();
+    return timer !== undefined;
+  }
+
   cancel(name: string): void {
     this.#waiting.delete(name);
   }

@@ -1,83 +1,41 @@
-/** The stored messages of each release are the same in a log, whether a migration converts the accounts or their first
- *  saves do. @module */
+/** The stored messages of each release are the same in a log, also if the migration was killed before. @module */
+import { once } from 'node:events';
 import { cpSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
-import { includes } from '../../machines/inbox/ranges.ts';
-import type { BareJid } from '../../machines/vocabulary.ts';
-import type { Store } from '../../src/core/store/store.ts';
-import { conversionOfAll } from '../../src/stores/ledger-sql.ts';
-import { behind } from '../../src/stores/ledger.ts';
+import { DatabaseSync } from 'node:sqlite';
+import { expect, onTestFinished, test } from 'vitest';
 import { carryOut } from '../../src/stores/operations.ts';
-import { openDatabase } from '../../src/stores/sqlite/sqlite-database.ts';
+import { asideInLedgers as inPostgres } from '../../src/stores/postgres/schema-offline.ts';
+import { asideInLedgers } from '../../src/stores/sqlite/schema-offline.ts';
+import { databaseFile, openDatabase } from '../../src/stores/sqlite/sqlite-database.ts';
 import { sqliteOperations } from '../../src/stores/sqlite/sqlite-operations.ts';
 import { temporaryFolder } from '../src/embedded/embedded.ts';
 import { withPostgres } from '../src/stores/postgres/suite.ts';
+import { killed, start } from '../src/stores/sqlite/kill.ts';
 import { isWhole } from '../support/effort.ts';
-
-interface Opened {
-  readonly perform: Store['perform'];
-  readonly run: (script: string) => unknown;
-  readonly rows: (query: string) => Promise<readonly Record<string, unknown>[]>;
-}
+import { expectStored, storedIn } from './stored-messages.ts';
 
 const found = (pattern: string): string[] => globSync(pattern, { cwd: import.meta.dirname }).sort();
-const maxBytes = 1e9;
 
-async function storedFor(perform: Store['perform'], account: BareJid) {
-  const { messages } = await perform({ op: 'offline.read', account, after: 0, maxBytes });
-  const sorted = messages.map(({ aside, ...rest }) => ({ ...rest, had: aside?.had.toSorted(), asideAt: aside?.at }));
-  return { messages: sorted, counts: await perform({ op: 'account.read', account }) };
-}
-
-async function logOf(perform: Store['perform'], account: BareJid) {
-  const ledger = (await perform({ op: 'inbox.load', account }))!;
-  const { messages } = await perform({ op: 'inbox.read', account, positions: behind(0), maxBytes });
-  return messages.map((message) => {
-    const has = (positions: typeof ledger.open): boolean => includes(positions, message.sequence);
-    expect(has(ledger.open)).toBe(!has(ledger.aside));
-    const had = ledger.had.flatMap(([name, positions]) => (has(positions) ? name : []));
-    return { ...message, room: undefined, had: has(ledger.aside) ? had.sort() : undefined };
-  });
-}
-
-async function expectSameLogs(engine: 'sqlite' | 'postgres', { perform, run, rows }: Opened): Promise<void> {
-  const accounts = (await rows('SELECT jid FROM account WHERE id IN (SELECT account FROM offline)')).map(
-    ({ jid }) => jid as BareJid,
-  );
-  const before = await Promise.all(accounts.map((account) => storedFor(perform, account)));
-  expect(before.flatMap(({ messages }) => messages)).not.toEqual([]);
-  const expectSame = async (): Promise<void> => {
-    const logs = await Promise.all(accounts.map((account) => logOf(perform, account)));
-    expect(logs).toEqual(before.map(({ messages }) => messages));
-    expect(await Promise.all(accounts.map((account) => storedFor(perform, account)))).toEqual(before);
-  };
-  await expectSame();
-
-  await run(`CREATE TABLE former AS SELECT * FROM aside; ${conversionOfAll(engine)}`);
-  expect(await rows('SELECT 1 FROM aside')).toEqual([]);
-  await expectSame();
-
-  await run('DELETE FROM ledger; UPDATE offline SET aside_at = NULL; INSERT INTO aside SELECT * FROM former');
-  for (const account of accounts) {
-    const ledger = (await perform({ op: 'inbox.load', account }))!;
-    const terms = { texts: [], lasting: [], lastingAt: 0, aside: { since: 0, limit: 999 } };
-    await perform({ op: 'inbox.save', account, ledger, ...terms });
-  }
-  expect(await rows('SELECT 1 FROM aside')).toEqual([]);
-  await expectSame();
-}
+/** The store of 0.10.0 is migrated only after a kill behind each statement. */
+const killsIn = (file: string, script: string): number[] =>
+  file.startsWith('data-38a344e1') ? [...script.split(';').keys()].slice(1) : [];
 
 test.each(found('data-*/**/data/waystate.db'))('ledgers: %s has the same messages in its logs', async (file) => {
   const directory = temporaryFolder();
-  cpSync(join(import.meta.dirname, file), join(directory, 'waystate.db'));
+  cpSync(join(import.meta.dirname, file), databaseFile(directory));
+  const inTables = async () => {
+    using earlier = new DatabaseSync(databaseFile(directory));
+    return await storedIn(async (query) => earlier.prepare(query).all());
+  };
+  const stored = await inTables();
+  for (const step of killsIn(file, asideInLedgers)) {
+    expect(await killed(start('step', directory, step), 1, 0)).toEqual(['half']);
+    expect(await inTables()).toEqual(stored);
+  }
   using database = openDatabase({ directory, synchronous: 'normal' });
   const operations = sqliteOperations(database);
-  await expectSameLogs('sqlite', {
-    perform: async (request) => carryOut(operations, request),
-    run: (script) => database.exec(script),
-    rows: async (query) => database.prepare(query).all(),
-  });
+  await expectStored({ perform: async (request) => carryOut(operations, request) }, stored);
 });
 
 const hasMessages = (dump: string): boolean =>
@@ -87,12 +45,20 @@ const hasMessages = (dump: string): boolean =>
 const dumps = found(`data-${isWhole ? '*' : '{schema-6,38a344e1}'}/postgres/*.sql`);
 
 withPostgres('ledgers', (cluster, open) => {
-  test.each(dumps.filter(hasMessages))('%s has the same messages in its logs', async (dump) => {
+  test.each(dumps.filter(hasMessages))('%s has the same messages in its logs', { timeout: 120_000 }, async (dump) => {
     const name = dump.replaceAll(/\W/g, '_');
     const url = await cluster.database(name);
     await cluster.tool('psql', '--set=ON_ERROR_STOP=1', `--file=${join(import.meta.dirname, dump)}`, name);
-    const store = await open({ url });
-    const run = (text: string) => cluster.sql(text, name);
-    await expectSameLogs('postgres', { perform: (request) => store.perform(request), run, rows: run });
+    const sql = (text: string) => cluster.sql(text, name);
+    const stored = await storedIn(sql);
+    for (const step of killsIn(dump, inPostgres)) {
+      const victim = start('step', url, step);
+      onTestFinished(() => void victim.kill('SIGKILL'));
+      const sleeping = () => sql("SELECT FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
+      await expect.poll(sleeping, { timeout: 50_000 }).toHaveLength(1);
+      await Promise.all([once(victim, 'close'), victim.kill('SIGKILL')]);
+      await expect.poll(sleeping, { timeout: 50_000 }).toHaveLength(0);
+    }
+    await expectStored(await open({ url }), stored);
   });
 });

@@ -1,7 +1,6 @@
 /** Random histories of requests. Each keeps to the operations of one topic, so that its reads meet its writes.
  *  @module */
 import * as fc from 'fast-check';
-import { isRequired } from '../../../src/core/store/probes.ts';
 import type { StoreOperation, StoreRequest } from '../../../src/core/store/store.ts';
 import { withPositions } from './log-requests.ts';
 import { credentials, listing, roomRecord } from './records.ts';
@@ -118,6 +117,4 @@ function historiesOf({ own, others, first, last, extra }: Topic): fc.Arbitrary<H
 
 export const logHistories: fc.Arbitrary<History> = fc.noBias(historiesOf(log).map(withPositions));
 
-export const histories: fc.Arbitrary<History> = fc.noBias(
-  fc.oneof(...topics.map(historiesOf), ...(isRequired('inbox.load') ? [logHistories] : [])),
-);
+export const histories: fc.Arbitrary<History> = fc.noBias(fc.oneof(...topics.map(historiesOf), logHistories));

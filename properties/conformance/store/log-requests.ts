@@ -1,14 +1,12 @@
 /** Random requests for an account's log. Their positions are drawn as small numbers, and then fitted to the history.
  *  @module */
 import * as fc from 'fast-check';
-import { intersection, prefix, union, type Ranges } from '../../../machines/inbox/ranges.ts';
+import { intersection, prefix, type Ranges } from '../../../machines/inbox/ranges.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { InboxOperations } from '../../../src/core/store/inbox-operations.ts';
 import type { SharedText } from '../../../src/core/store/shared-operations.ts';
 import type { StoreRequest } from '../../../src/core/store/store.ts';
-
-const rangesOf = (positions: readonly number[]): Ranges =>
-  union(positions.map((position) => ({ after: position - 1, upTo: position })));
+import { rangesOf } from '../../../src/stores/ledger.ts';
 
 /** A drawn request is about so many of the account's last positions. */
 const WINDOW = 8;
@@ -60,39 +58,28 @@ const shifted = (ranges: Ranges, by: number): Ranges =>
     prefix(Infinity),
   );
 
-const withoutAside = <T extends { readonly aside?: unknown }>(terms: T): T =>
-  Object.fromEntries(Object.entries(terms).filter(([key]) => key !== 'aside')) as T;
-
-/** Moves the drawn positions to the end of each account's log, and gives positions to archived messages. From an
- *  account's first such request on, none has `aside`. */
+/** Moves the drawn positions to the end of each account's log, and gives positions to archived messages. */
 export function withPositions(history: readonly (readonly StoreRequest[])[]): StoreRequest[][] {
   /** No position of an account is above its number here. */
   const heads = new Map<string, number>();
-  const converted = new Set<string>();
   const advance = (account: string, by = 1): number => {
     heads.set(account, (heads.get(account) ?? 0) + by);
     return heads.get(account) as number;
   };
-  const plain = <T extends { readonly aside?: unknown }>(terms: T, account: string): T =>
-    converted.has(account) ? withoutAside(terms) : terms;
   const fit = (request: StoreRequest): StoreRequest => {
     switch (request.op) {
       case 'offline.append':
         advance(request.account);
-        return plain(request, request.account);
+        return request;
       case 'offline.share':
         for (const account of request.accounts) advance(account);
-        // Stores differ in whether an event that is forgotten at once takes a position.
-        return withoutAside(request);
-      case 'offline.remove':
-        return plain(request, request.account);
+        return request;
       case 'archive.append': {
         const entries = request.entries.map((entry) => {
           const { owner, peer, offline, sender } = entry;
           if (peer.startsWith(`${owner}/`)) return entry;
           const position = advance(owner);
-          if (offline !== undefined) return { ...entry, offline: plain(offline, owner) };
-          converted.add(owner);
+          if (offline !== undefined) return entry;
           return { ...entry, log: { position, ...(sender !== undefined && { room: sender }) } };
         });
         return { ...request, entries };
@@ -104,7 +91,6 @@ export function withPositions(history: readonly (readonly StoreRequest[])[]): St
         const head = Math.max(0, advance(account, 0) + drawn.head - WINDOW);
         const moved = (ranges: Ranges): Ranges => shifted(ranges, head - WINDOW);
         heads.set(account, Math.max(head, advance(account, 0)));
-        converted.add(account);
         const had = drawn.had.map(([name, positions]) => [name, moved(positions)] as const);
         return {
           ...request,

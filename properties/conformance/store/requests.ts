@@ -64,12 +64,6 @@ const document = mostly<{ readonly space: string; readonly key: string }>(
   missedDocument,
 );
 
-const aside = fc.record({
-  had: fc.subarray(['balcony', 'chamber', 'ü'], { minLength: 1 }),
-  at: small,
-  since: small,
-  limit: small,
-});
 const waiting = { account, at: small, limit: small, screened: fc.boolean() };
 const shared = { room, name: key, xml: oneOf('<x to=""><y to=""/></x>', '<z to=""><y to=""/></z>') };
 const ranges = fc.array(
@@ -94,7 +88,7 @@ const storedRoom = (of: fc.Arbitrary<BareJid>) =>
 
 const owner = fc.oneof(account, account, room);
 const peer = oneOf(stranger, `${stranger}/x`, `${stranger}/y`, otherAccount);
-const offline = fields({ limit: small }, { screened: fc.boolean(), aside, required: fc.boolean() });
+const offline = fields({ limit: small }, { screened: fc.boolean(), required: fc.boolean() });
 const entry = fc.oneof(
   { weight: 2, arbitrary: fields({ owner: account, peer, at: small, xml: text }, { sender: contact, offline }) },
   {
@@ -193,17 +187,17 @@ export const parameters: { readonly [O in StoreOperation]: fc.Arbitrary<StoreOpe
   'idempotency.complete': fc.record({ account, key, archived: small }),
 
   'offline.append': fc.oneof(
-    fields({ ...waiting, xml: text }, { aside, room }),
+    fields({ ...waiting, xml: text }, { room }),
     fields({ ...waiting, xml: text }, { isExempt: fc.constant(true), countsExempt: fc.constant(true) }),
     fc.record({ ...waiting, xml: fc.constant(''), archived: small }),
   ),
   'offline.read': fields({ account, maxBytes: oneOf(1_000, 0, 5) }, { after: small }),
-  'offline.remove': fields({ account, ranges }, { aside }),
+  'offline.remove': fc.record({ account, ranges }),
   'offline.find': fc.oneof(fc.record({ account, part }), fields({ room, part }, { account })),
   'offline.replace': fc.record({ account, sequence: small, xml: text }),
   'offline.share': fields(
     { ...shared, accounts: fc.subarray([usualAccount, otherAccount], { minLength: 1 }), at: small, limit },
-    { screened: fc.boolean(), aside },
+    { screened: fc.boolean() },
   ),
   'text.find': fc.record({ room, part }),
   'text.replace': fc.record(shared),

@@ -8,15 +8,12 @@ import { settle } from '../../../machines/inbox/settle.ts';
 import { Entry, Inbox } from '../../../machines/inbox/state.ts';
 import type { Copy, Ports, Reader, Save, Session } from '../../../machines/inbox/state.ts';
 import { expireInbox, isIdle, loseText, takeSaved, takeTexts } from '../../../machines/inbox/storage.ts';
-import type { Ranges } from '../../../machines/inbox/ranges.ts';
 import { whetherToBare, whetherToFull } from '../../../machines/whether.ts';
+import { rangesOf } from '../../../src/stores/ledger.ts';
 import { Failure } from './judge.ts';
 import { NAMES, PAGE, WINDOW } from './reference/protocol.ts';
 import type { AccountEvent, Effect, Event, Link, Loaded, Message, SessionEvent } from './reference/protocol.ts';
 import type { Follower } from './world.ts';
-
-const rangesOf = (positions: readonly number[]): Ranges => positions.map((p) => ({ after: p - 1, upTo: p }));
-const listOf = (ranges: Ranges): number[] => [...new RangeSet(ranges)];
 
 class Text extends Entry {
   readonly #message: Message;

@@ -8,8 +8,8 @@ import { Worker } from 'node:worker_threads';
 import { accountDomainsSql } from '../../stores/sqlite/peek.ts';
 import { applicationId, migrate, migrations } from '../../stores/sqlite/schema.ts';
 import { createPrivately, defaultPatienceMs } from '../../stores/sqlite/sqlite-database.ts';
-import { tablesOf } from '../../stores/sqlite/sqlite-tables.ts';
-import { copyTables, type Tables } from '../../stores/tables.ts';
+import { copyAside, tablesOf } from '../../stores/sqlite/sqlite-tables.ts';
+import { copyTables, type Snapshot } from '../../stores/tables.ts';
 import type { Progress } from '../terminal/progress.ts';
 
 /** A statement of `node:sqlite` blocks its thread, and the main one has progress to show. */
@@ -56,12 +56,13 @@ export async function snapshotSqlite(from: string, to: string, progress: Progres
 }
 
 /** Writes the tables of another store into a new SQLite file. */
-export async function snapshotTables(from: Pick<Tables, 'read'>, to: string, progress: Progress): Promise<void> {
+export async function snapshotTables(from: Snapshot, to: string, progress: Progress): Promise<void> {
   createPrivately(to);
   const database = new DatabaseSync(to, { enableForeignKeyConstraints: false });
   try {
     migrate(database);
     await progress.step('Copying the database', () => copyTables(from, tablesOf(database)), { done: () => sizeOf(to) });
+    if (from.aside !== undefined) await copyAside(from.aside, database);
   } finally {
     database.close();
   }

@@ -42,7 +42,7 @@ export async function copyStore(from: string, to: string, options: CopyOptions =
           + `${isUrl(to) ? 'Create a new database.' : 'Move that file away first.'}`,
       );
     return done(
-      `Copied ${summaryOf(await copyTables(source, target))} from ${nameOf(from)} to ${nameOf(to)}.\n`
+      `Copied ${summaryOf(await copyCounting(source, target))} from ${nameOf(from)} to ${nameOf(to)}.\n`
         + `${restOf(from, to)}`,
     );
   } catch (error) {
@@ -66,6 +66,13 @@ async function open(
   return postgresTables(await databaseOptions(place, passwordFile === undefined ? {} : { passwordFile }), {
     mustExist,
   });
+}
+
+/** A message that waits may have its only row in the archive, so those are counted by the accounts' counters. */
+async function copyCounting(source: Tables, target: Tables): Promise<ReadonlyMap<Table, number>> {
+  let waiting = 0;
+  for await (const rows of source.read('account')) for (const row of rows) waiting += Number(row['offline_waiting']);
+  return new Map(await copyTables(source, target)).set('offline', waiting);
 }
 
 const nouns: readonly (readonly [Table, one: string, many?: string])[] = [

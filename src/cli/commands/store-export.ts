@@ -5,6 +5,7 @@ import { rename, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { BareJid } from '../../../machines/vocabulary.ts';
+import { retentionMs } from '../../core/config/retention.ts';
 import { parseJid } from '../../core/stanzas/jid.ts';
 import type { Store } from '../../core/store/store.ts';
 import { NS } from '../../core/xml/namespaces.ts';
@@ -45,12 +46,13 @@ export async function exportStore(
     const refusal = await refusalOfSecret({ config, isFurther }, store);
     if (refusal !== undefined) return failed(refusal);
     const secret = await secretOf({ config, isFurther });
+    const asideSince = Date.now() - retentionMs(config.offline.asideDays);
     makeDirectory(folder, 0o700);
     for (const [index, [account, privateKeys]] of accounts.entries()) {
       progress.show(`Writing accounts: ${index} of ${accounts.length}`);
       await writeWhole(
         join(folder, fileNameOf(account, index)),
-        exportAccount({ store, account, secret, privateKeys }),
+        exportAccount({ store, account, secret, privateKeys, asideSince }),
       );
     }
     return done(

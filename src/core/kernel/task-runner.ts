@@ -1,7 +1,6 @@
 /** Requests to the store, and the tasks that wait for their replies. Not here: what a task is (task.ts), the state that
  *  tasks work on (kernel.ts). @module */
 import { StepQueue } from '../../../machines/engine/queue.ts';
-import { mayLag } from '../store/aside-appends.ts';
 import { Departures } from '../store/departures.ts';
 import type { Effect } from '../effect.ts';
 import type { StreamId } from '../input.ts';
@@ -84,7 +83,6 @@ export class TaskRunner {
       // waiting for this core.
       const op = String(pending?.operation?.op);
       if (pending === undefined || pending.after !== undefined || op === 'home.ask' || op === 'sibling.ask') continue;
-      if (pending.operation !== undefined && mayLag(pending.operation)) continue;
       open += 1;
       (pending.waiters ??= []).push(answered);
     }

@@ -1,6 +1,5 @@
 /** The requests for archives (XEP-0313): data only. Not here: who asks, and what is archived (../archive). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
-import type { Aside } from './records.ts';
 
 /** One message for the archive of one account or room. */
 export interface ArchiveEntry {
@@ -26,7 +25,6 @@ export interface ArchiveEntry {
   readonly offline?: {
     readonly limit: number;
     readonly screened?: boolean;
-    readonly aside?: Aside;
     readonly required?: boolean;
     readonly isExempt?: true;
     readonly room?: BareJid;

@@ -3,8 +3,8 @@
  *  which, and whatever lies beyond the ledger's head is unreceived. A store must take an account's requests in their
  *  order, also those that time out.
  *
- *  The other requests for stored messages follow the ledger. An append takes the position after the account's last.
- *  Those with `aside` need not work once an account has had a save or an entry with `log`.
+ *  The other requests for stored messages follow the saved ledger. The core appends only to an account whose ledger it
+ *  has not loaded.
  *  Spec: DESIGN D33. Not here: the rules (machines/inbox). @module */
 import type { LedgerRecord, LoadedLedger } from '../../../machines/inbox/needs.ts';
 import type { Ranges } from '../../../machines/inbox/ranges.ts';
@@ -37,7 +37,7 @@ export interface LogMessage extends Omit<OfflineMessage, 'aside'> {
 export interface InboxOperations {
   /** The ledger, brought up to date with what lies beyond its head; null if there is no such account. It reads no text.
    *  The head is never lower than a position that the account has had. `aside` and `had` may have positions without a
-   *  text. Before the first save, the ledger is derived from what waits and what is set aside. */
+   *  text. Before the first save, all of an account's messages are unreceived. */
   'inbox.load': { request: { readonly account: BareJid }; reply: LoadedLedger | null };
   /** The texts at some positions, in their order: as many as have `maxBytes` together, and at least one if there is
    *  one. The answer covers the positions up to `upTo`; one of those without a text has expired or was removed. */
@@ -58,7 +58,8 @@ export interface InboxOperations {
       readonly lastingAt: number;
       /** Of the set-aside rows, the store forgets those that have aged since before `since`, and the events whose room
        *  has gone. Of those whose text the archive lacks, it keeps the newest `limit`, and as many again of rooms.
-       *  A position that only the archive has is no row unless it is lasting, so the reader must check its age. */
+       *  A position that only the archive has is no row unless it is lasting, so the reader must check its age.
+       *  While more than 100 positions are set aside, a store may leave all this to a save that changes a row. */
       readonly aside: { readonly since: number; readonly limit: number };
     };
     reply: number;

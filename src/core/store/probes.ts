@@ -10,9 +10,6 @@ const account = `nobody@${domain}` as BareJid;
 const [room, owner] = [account, account];
 const page = { isLast: false, limit: 1, maxLength: 1 };
 
-/** Whether a program's store must answer an operation. A server with the default rules asks nothing of a log. */
-export const isRequired = (op: string): boolean => !op.startsWith('inbox.');
-
 const emptySave = {
   ledger: { head: 0, open: [], aside: [], had: [] },
   texts: [],
@@ -105,11 +102,10 @@ const kindOf = (reply: unknown): string => (reply === null ? 'null' : Array.isAr
 export async function unansweredBy(store: Store): Promise<ReadonlyMap<string, unknown>> {
   const unanswered = new Map<string, unknown>();
   for (const [op, probe] of Object.entries(probes)) {
-    if (probe === null || !isRequired(op)) continue;
+    if (probe === null) continue;
     try {
       const reply: unknown = await store.perform({ op, ...probe[0] } as never);
       if (kindOf(reply) !== probe[1]) unanswered.set(op, undefined);
-      else if (op === 'account.read' && !('aside' in (reply as object))) unanswered.set(`${op} (no aside)`, undefined);
     } catch (error) {
       unanswered.set(op, error);
     }

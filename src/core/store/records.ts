@@ -38,44 +38,24 @@ export interface RosterSnapshot {
   readonly records: readonly RosterRecord[];
 }
 
-/** One message kept for later (XEP-0160). `at` is milliseconds since the epoch. `sequence` grows with each message of
- *  the account, and no number comes twice, also when all were removed: a resource is sent none up to the last it
- *  had. */
+/** One message kept for later (XEP-0160). `at` is milliseconds since the epoch. `sequence` is its position in the
+ *  account's log. No position comes twice, also when all messages were removed. */
 export interface OfflineMessage {
   readonly sequence: number;
   readonly at: number;
   readonly xml: string;
-  /** Only of a message that is set aside: who has had it, and since when. */
-  readonly aside?: Pick<Aside, 'had' | 'at'>;
+  /** Only of a message that is set aside: the resourceparts that have received it, and the time from which it ages. */
+  readonly aside?: { readonly had: readonly string[]; readonly at: number };
   /** Its number in the archive, where it is in there too. */
   readonly archived?: number;
   /** The former id of that archived message, if it was imported. */
   readonly formerId?: string;
 }
 
-/** Messages are set aside that only resources without available presence have had: the first resource with it is
- *  to have them too. They don't count against the limit of those that wait; they have a limit, and an age, of their
- *  own. */
-export interface Aside {
-  /** The resourceparts of those who have had them. A store keeps the last twenty or more of each message. */
-  readonly had: readonly string[];
-  /** The time, in milliseconds since the epoch. A message that is set aside already keeps the time that it has. */
-  readonly at: number;
-  /** What was set aside before this time is forgotten, */
-  readonly since: number;
-  /** and the oldest of what is set aside for the account, when there are more than so many. */
-  readonly limit: number;
-}
-
 /** The oldest messages, and whether there are others. */
 export interface OfflinePage {
   readonly messages: readonly OfflineMessage[];
   readonly more: boolean;
-  /** For a read with `resource`: the last message behind `after` that is set aside, and that this resource has had. */
-  readonly lastHad?: number;
-  /** For such a read: the store has left out the messages up to this one. All of them are set aside, and none is
-   *  behind `lastHad`. */
-  readonly start?: number;
 }
 
 /** What lasts between a user and a room (XEP-0045 §5.2, §7.10). */

@@ -2,7 +2,7 @@
  *  (../rooms/subscriptions, ../messages/offline.ts, ../erasure). @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { ConversationOperations } from './conversation-operations.ts';
-import type { AppendOutcome, Aside } from './records.ts';
+import type { AppendOutcome } from './records.ts';
 
 /** The text of an event, without its recipient. */
 export interface SharedText {
@@ -27,8 +27,7 @@ export interface SharedOperations {
       readonly at: number;
       readonly limit: number;
       readonly screened?: boolean;
-      readonly aside?: Aside;
-      /** The room of the event has gone, though another may have its address by now. It never comes with `aside`. */
+      /** The room of the event has gone, though another may have its address by now. */
       readonly hasEnded?: true;
     };
     reply: readonly AppendOutcome[];

@@ -12,7 +12,7 @@ import type { KeyGroup } from './keys.ts';
 import type { NodeOperations } from './node-operations.ts';
 import type { OfflineOperations } from './offline-operations.ts';
 import type {
-  AccountPage, AccountRange, AppendOutcome, Aside, Credentials, OfflinePage, RoomListing, RoomRecord, RosterRecord,
+  AccountPage, AccountRange, AppendOutcome, Credentials, OfflinePage, RoomListing, RoomRecord, RosterRecord,
   RosterSnapshot,
 } from './records.ts';
 import type { RoomOperations } from './room-operations.ts';
@@ -23,7 +23,7 @@ export type * from './records.ts';
 
 /** Every request, and the reply that belongs to it. What an account has goes with it; to write a roster, a document or lists for one that
  *  does not exist is refused: the promise rejects. Versions of a roster and sequences of messages grow, and none comes again for the same
- *  address, also when its account was removed and made anew (RFC 6121 §2.6): remember the highest, or count for all accounts together. */
+ *  address, also when its account was removed and made anew (RFC 6121 §2.6): let a new account go on above the highest of all removed ones. */
 export interface StoreOperations
   extends ArchiveOperations, BackendOperations, ConversationOperations, EventOperations, InboxOperations,
     NodeOperations, NoteOperations, OfflineOperations, RoomOperations, SharedOperations {
@@ -53,12 +53,11 @@ export interface StoreOperations
     };
     reply: boolean;
   };
-  /** Whether the account exists, how many messages wait for it, how many are set aside, and whether it is guarded by
-   *  privacy lists. A store may stop counting those that are set aside at 10,000. */
+  /** Whether the account exists, how many messages wait for it, and whether it is guarded by privacy lists. */
   'account.read': {
     request: { readonly account: BareJid };
     reply: {
-      readonly exists: boolean; readonly offline: number; readonly aside: number; readonly guarded?: true;
+      readonly exists: boolean; readonly offline: number; readonly guarded?: true;
       /** How many of those that wait were appended with `isExempt`, if any were. */
       readonly exempt?: number;
     };
@@ -78,39 +77,34 @@ export interface StoreOperations
   'roster.write': { request: { readonly account: BareJid; readonly record: RosterRecord; readonly at?: number }; reply: number };
   /** Removes one record; answers the new version, as `roster.write` does. */
   'roster.remove': { request: { readonly account: BareJid; readonly jid: BareJid; readonly at?: number }; reply: number };
-  /** Keeps a message unless `limit` of them wait already, or the account does not exist. For an account that has
-   *  privacy lists the asker must say that it has asked them (`screened`); it is answered `guarded` otherwise. With `aside` the message is set aside
-   *  from the beginning, and never refused for the limit. With `archived` the account's archive has it under this number, and `xml` is empty:
-   *  its text is there. A number that this archive does not have is refused: the promise rejects. */
+  /** Keeps a message at the position after the account's last, unless `limit` messages wait already, or the account
+   *  does not exist. For an account that has privacy lists the asker must say that it has asked them (`screened`); it
+   *  is answered `guarded` otherwise. With `archived` the account's archive has it under this number, and `xml` is
+   *  empty: its text is there. A number that this archive does not have is refused: the promise rejects. */
   'offline.append': {
     request: {
       readonly account: BareJid; readonly at: number; readonly xml: string; readonly limit: number;
-      readonly screened?: boolean; readonly aside?: Aside; readonly archived?: number;
+      readonly screened?: boolean; readonly archived?: number;
       /** Exempt messages count against this `limit` too. */
       readonly countsExempt?: true;
-      /** The message doesn't count against the `limit` of later ones. It never comes with `aside`. */
+      /** The message doesn't count against the `limit` of later ones. */
       readonly isExempt?: true;
       /** The room that has sent it, as the server's invitation or as an event. Such messages are counted apart from the
-       *  others for the `limit` of {@link Aside}. */
+       *  others for `aside.limit` of `inbox.save`. */
       readonly room?: BareJid;
     };
     reply: AppendOutcome;
   };
   /** The messages that wait, oldest first: as many as have `maxBytes` together (UTF-16 code units will
    *  do for bytes), and at least one if there is one. With `after` those behind this number, and what is set aside
-   *  among them. A store may ignore `resource`; see {@link OfflinePage}. */
+   *  among them. */
   'offline.read': {
-    request: {
-      readonly account: BareJid; readonly maxBytes: number; readonly after?: number; readonly resource?: string;
-    };
+    request: { readonly account: BareJid; readonly maxBytes: number; readonly after?: number };
     reply: OfflinePage;
   };
-  /** Forgets the messages within these ranges and no others, also what is set aside; with `aside` it sets them aside
-   *  instead. */
-  'offline.remove': {
-    request: { readonly account: BareJid; readonly ranges: readonly SequenceRange[]; readonly aside?: Aside };
-    reply: null;
-  };
+  /** Forgets the messages within these ranges that wait or are set aside, and no others. The archive keeps its copies,
+   *  without their positions. */
+  'offline.remove': { request: { readonly account: BareJid; readonly ranges: readonly SequenceRange[] }; reply: null };
   /** A document that is kept for the account; `space` and `key` name it: `vcard-temp` and an empty key its vCard (XEP-0054),
    *  `jabber:iq:private` and the element's namespace and name, with a blank between, a private one (XEP-0049). Null when there is none. */
   'document.read': { request: { readonly account: BareJid; readonly space: string; readonly key: string }; reply: string | null };

@@ -40,7 +40,7 @@ export class StoreFailure extends Error {
  *  }
  *  const task = isKnown(parseBare('juliet@capulet.lit')!);
  *  task.next().value; // { op: 'account.read', account: 'juliet@capulet.lit' }
- *  task.next({ exists: true, offline: 0, aside: 0 }).value; // true */
+ *  task.next({ exists: true, offline: 0 }).value; // true */
 export function* ask<O extends StoreOperation>(
   request: { readonly op: O } & StoreOperations[O]['request'],
 ): Task<StoreReply<O>> {

@@ -1,12 +1,10 @@
 /** The logs of the store in memory. Not here: what the requests mean (core/store/inbox-operations.ts), the other
  *  requests for stored messages (memory-offline.ts). @module */
-import type { LedgerRecord } from '../../../machines/inbox/needs.ts';
-import { includes, intersection, lastOf, type Ranges } from '../../../machines/inbox/ranges.ts';
+import { includes, intersection, type Ranges } from '../../../machines/inbox/ranges.ts';
 import type { ArchiveEntry } from '../../core/store/archive-operations.ts';
 import type { LogMessage, UnsavedText } from '../../core/store/inbox-operations.ts';
-import { compareAddresses } from '../../core/store/room-operations.ts';
 import { addressed } from '../../core/store/shared-operations.ts';
-import { listedIn, loadedLedger, logPage, mostCounted, neededIn, openIn, rangesOf, surplusOf } from '../ledger.ts';
+import { listedIn, loadedLedger, logPage, mostChecked, neededIn, openIn, rangesOf, surplusOf } from '../ledger.ts';
 import type { Save } from '../ledger.ts';
 import type { OperationsOf } from '../operations.ts';
 import { indexAfter, type Kept } from './memory-archive.ts';
@@ -22,11 +20,10 @@ export function inboxOperations(memory: Queues): OperationsOf<'inbox'> {
     'inbox.load': ({ account: jid }) => {
       const account = memory.accounts.get(jid);
       if (account === undefined) return null;
-      const ledger = account.ledger ?? derivedLedger(account);
-      const open = account.offline.filter(({ aside }) => aside === undefined);
-      return loadedLedger(ledger, account.offlineSequence, {
+      const open = account.offline.filter(({ isAside }) => !isAside);
+      return loadedLedger(account.ledger, account.offlineSequence, {
         open: positionsOf(open),
-        aside: asidePositions(memory, account, ledger),
+        aside: positionsOf(rowsIn(memory, account, account.ledger.aside).take(mostChecked).toArray()),
         events: positionsOf(open.filter(({ shared }) => shared)),
         invitations: positionsOf(open.filter(({ shared, isExempt }) => isExempt && !shared)),
       });
@@ -58,37 +55,14 @@ function* rowsIn({ archives }: Queues, { jid, offline }: Queue, ranges: Ranges):
 /** @internal */
 export function* messagesIn(memory: Queues, account: Queue, ranges: Ranges): Generator<LogMessage> {
   for (const row of rowsIn(memory, account, ranges)) {
-    const { shared, room } = row;
-    const asideAt = account.ledger ? row.asideAt : row.aside?.at;
+    const { shared, room, asideAt } = row;
     yield {
-      ...read({ ...row, aside: undefined }),
+      ...read(row),
       ...(shared && { xml: addressed(shared.xml)(account.jid) }),
       ...(asideAt !== undefined && { asideAt }),
       ...(room !== undefined && { room }),
     };
   }
-}
-
-/** @internal */
-export const asidePositions = (memory: Queues, account: Queue, { aside }: LedgerRecord): number[] =>
-  positionsOf(rowsIn(memory, account, aside).take(mostCounted).toArray());
-
-/** The ledger of an account that has saved none. */
-function derivedLedger({ offline, offlineSequence: head }: Queue): LedgerRecord {
-  const rangesWhere = (holds: (row: Waiting) => unknown): Ranges => rangesOf(positionsOf(offline.filter(holds)));
-  const had = [...new Set(offline.flatMap(({ aside }) => aside?.had ?? []))]
-    .map((name) => [name, rangesWhere(({ aside }) => aside?.had.includes(name))] as const)
-    .sort(([name, own], [other, others]) => lastOf(own) - lastOf(others) || compareAddresses(name, other));
-  return { head, open: rangesWhere(({ aside }) => !aside), aside: rangesWhere(({ aside }) => aside), had };
-}
-
-function convert(account: Queue): void {
-  if (account.ledger !== undefined) return;
-  account.ledger = derivedLedger(account);
-  // A database forgets that a message is exempt when it sets it aside without a ledger, unless it is an event.
-  account.offline = account.offline.map((row) =>
-    row.aside ? { ...row, asideAt: row.aside.at, isExempt: row.shared && true } : row,
-  );
 }
 
 /** Puts a row at its position, unless that has one. */
@@ -104,10 +78,9 @@ function insert({ offline }: Queue, row: Waiting): boolean {
 export function log({ archives }: Queues, account: Queue, kept: Kept, entry: ArchiveEntry): void {
   if (entry.log === undefined) return;
   const { position: sequence, room } = entry.log;
-  convert(account);
   archives.link(kept, sequence);
   account.offlineSequence = Math.max(account.offlineSequence, sequence);
-  if (!includes(openIn(account.ledger as LedgerRecord), sequence)) return;
+  if (!includes(openIn(account.ledger), sequence)) return;
   if (room === undefined) insert(account, loggedRow(sequence, kept));
   else if (insert(account, { sequence, at: entry.at, xml: '', kept, room, isExempt: true })) account.exempt += 1;
 }
@@ -115,11 +88,9 @@ export function log({ archives }: Queues, account: Queue, kept: Kept, entry: Arc
 /** Takes the needed ones of some positions out for good.
  *  @internal */
 export function forget({ archives }: Queues, account: Queue, ranges: Ranges): void {
-  const meant = intersection(ranges, neededIn(account.ledger as LedgerRecord));
+  const meant = intersection(ranges, neededIn(account.ledger));
   if (meant.length > 0) archives.unlink(account.jid, meant);
   retain(account, ({ sequence }) => !includes(meant, sequence));
-  account.aside = account.offline.filter(({ aside }) => aside).length;
-  account.exempt = account.offline.filter(({ aside, isExempt }) => isExempt && !aside).length;
 }
 
 function rowOf({ texts, rooms }: Queues, { jid }: Queue, text: UnsavedText): Waiting {
@@ -133,7 +104,6 @@ function rowOf({ texts, rooms }: Queues, { jid }: Queue, text: UnsavedText): Wai
 function save(memory: Queues, account: Queue, request: Save): number {
   const { ledger, lastingAt, aside: bounds } = request;
   const [{ texts, lasting }, needed] = [listedIn(request), neededIn(ledger)];
-  convert(account);
   account.ledger = ledger;
   account.offlineSequence = Math.max(account.offlineSequence, ledger.head);
   for (const text of texts)
@@ -142,19 +112,19 @@ function save(memory: Queues, account: Queue, request: Save): number {
     for (const row of rowsIn(memory, account, ranges)) insert(account, row);
   account.offline = account.offline.map((row) => ({
     ...row,
-    aside: includes(ledger.aside, row.sequence) ? { had: [], at: row.at } : undefined,
+    isAside: includes(ledger.aside, row.sequence),
     asideAt: includes(lasting, row.sequence) ? lastingAt : row.asideAt,
   }));
   retain(account, (row) => {
     if (includes(needed, row.sequence))
-      return !(row.aside && row.isLogged && row.asideAt === undefined && isArchived(row));
+      return !(row.isAside && row.isLogged && row.asideAt === undefined && isArchived(row));
     // A receipt may be taken back, and the text is then looked for in the archive.
     if (row.kept !== undefined) memory.archives.link(row.kept, row.sequence);
     return false;
   });
   const isOver = ({ asideAt, at, shared }: Waiting): boolean =>
     (asideAt ?? at) < bounds.since || shared?.hasEnded === true;
-  const aside = account.offline.filter((row) => row.aside);
+  const aside = account.offline.filter((row) => row.isAside);
   const costly = aside.filter((row) => !isOver(row) && !isArchived(row));
   const kinds = [...Map.groupBy(costly, ({ room }) => room === undefined).values()];
   const surplus = kinds.flatMap((rows) => surplusOf(positionsOf(rows), bounds.limit));

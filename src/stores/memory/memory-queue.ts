@@ -10,8 +10,7 @@ import type { Text, Texts } from './memory-texts.ts';
 /** A message that waits; where an archive has it too, its text is there.
  *  @internal */
 export interface Waiting extends Omit<OfflineMessage, 'archived' | 'aside'> {
-  /** For an account with a ledger, only its presence counts. */
-  readonly aside?: OfflineMessage['aside'];
+  readonly isAside?: boolean;
   readonly kept?: Kept | undefined;
   readonly isExempt?: true | undefined;
   readonly room?: BareJid | undefined;
@@ -33,7 +32,7 @@ export interface Queue {
   /** How many of the others don't count against the limit. */
   exempt: number;
   privacy: string | null;
-  ledger?: LedgerRecord;
+  ledger: LedgerRecord;
 }
 
 /** @internal */
@@ -45,14 +44,14 @@ export interface Queues {
 }
 
 /** @internal */
-export const read = ({ kept, sequence, at, xml: own, aside }: Waiting): OfflineMessage => {
-  const message = { sequence, at, xml: own, ...(aside && { aside }) };
+export const read = ({ kept, sequence, at, xml: own }: Waiting): OfflineMessage => {
+  const message = { sequence, at, xml: own };
   if (kept === undefined) return message;
   const { id: archived, xml, formerId, isExpired } = kept;
   return { ...message, xml, ...(!isExpired && { archived, ...(formerId !== undefined && { formerId }) }) };
 };
 
-/** Removes the messages of an account that fail a test.
+/** Removes the messages of an account that fail a test, and counts the others.
  *  @internal */
 export function retain(account: Queue, stays: (message: Waiting) => boolean): void {
   account.offline = account.offline.filter((message) => {
@@ -60,4 +59,6 @@ export function retain(account: Queue, stays: (message: Waiting) => boolean): vo
     if (message.shared !== undefined) account.texts.release(account.jid, message.shared);
     return false;
   });
+  account.aside = account.offline.filter(({ isAside }) => isAside).length;
+  account.exempt = account.offline.filter(({ isAside, isExempt }) => isExempt && !isAside).length;
 }

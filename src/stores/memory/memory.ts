@@ -12,11 +12,12 @@ import { memoryOutbox } from './memory-events.ts';
 import type { EventOutbox } from '../events.ts';
 import { Nodes } from './memory-nodes.ts';
 import { Rooms } from './memory-rooms.ts';
-import { asidePositions, inboxOperations, log } from './memory-inbox.ts';
+import { inboxOperations, log } from './memory-inbox.ts';
 import { append, endTexts, isFull, offlineOperations } from './memory-offline.ts';
 import { retain, type Queue } from './memory-queue.ts';
 import { Texts } from './memory-texts.ts';
 import { groupsOf } from '../key-survey.ts';
+import { emptyLedger } from '../ledger.ts';
 import { noteOperations } from './memory-notes.ts';
 import { carryOut, isAccount, noAccount, storeClosed } from '../operations.ts';
 import type { Operations, OperationsOf } from '../operations.ts';
@@ -127,6 +128,7 @@ function accountOperations(memory: Memory): OperationsOf<'account' | 'credential
         offline: [],
         aside: 0,
         exempt: 0,
+        ledger: emptyLedger,
         documents: new Map(),
         privacy: null,
       });
@@ -148,8 +150,7 @@ function accountOperations(memory: Memory): OperationsOf<'account' | 'credential
       const found = accounts.get(account);
       const { offline, aside, exempt, privacy } = found ?? { offline: [], aside: 0, exempt: 0, privacy: null };
       const rare = { ...(privacy !== null && { guarded: true as const }), ...(exempt > 0 && { exempt }) };
-      const setAside = found?.ledger ? asidePositions(memory, found, found.ledger).length : aside;
-      return { exists: found !== undefined, offline: offline.length - aside, aside: setAside, ...rare };
+      return { exists: found !== undefined, offline: offline.length - aside, ...rare };
     },
     'credentials.read': ({ account }) => accounts.get(account)?.credentials ?? null,
     'credentials.survey': ({ domain }) =>
@@ -218,7 +219,7 @@ function archiveOperations(memory: Memory, outbox: EventOutbox): OperationsOf<'a
       if (account === undefined && !rooms.has(entry.owner)) return 'no-owner';
       if (offline === undefined) return { id: archive(entry).id };
       if (account !== undefined && account.privacy !== null && offline.screened !== true) return 'guarded';
-      const isRefused = offline.required === true && account !== undefined && isFull(account, offline);
+      const isRefused = offline.required === true && account !== undefined && isFull(account, offline.limit);
       if (isRefused) return { id: 0, waits: false };
       const kept = archive(entry);
       return { id: kept.id, waits: append(account, { at: entry.at, xml: '', ...offline }, kept) === 'stored' };

@@ -3,9 +3,8 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { RosterRecord } from '../../core/store/store.ts';
 import { uncountedSql } from '../ledger-sql.ts';
-import { mostCounted } from '../ledger.ts';
 import { noAccount } from '../operations.ts';
-import { lastUncounted, ownerId } from './logs.ts';
+import { lastUncounted } from './logs.ts';
 import { nodeOfPerson } from './nodes.ts';
 import { accountId, all, found, ifBeyondAscii, one, parsed, refuse } from './procedure.ts';
 import type { ProceduresOf } from './procedure.ts';
@@ -37,22 +36,12 @@ const literal = (text: string): string => text.replace(/[\\%_]/g, '\\$&');
 export const accountProcedures: ProceduresOf<'account' | 'credentials' | 'roster' | 'document' | 'privacy'> = {
   'account.read': {
     sql: one(`
-      SELECT ARRAY[waiting, coalesce(
-          (SELECT cardinality(positions_in(id, ${ownerId}, aside::jsonb, ${mostCounted}))
-            FROM ledger WHERE ledger.account = account.id AND aside <> '[]'),
-          (SELECT count(*) FROM aside WHERE aside.account = account.id)),
-        guarded, CASE WHEN waiting > 0 THEN offline_shared + exempt_of(id) ELSE 0 END]
+      SELECT ARRAY[waiting, guarded, CASE WHEN waiting > 0 THEN offline_shared + exempt_of(id) ELSE 0 END]
       FROM account, LATERAL (SELECT offline_waiting + count(*) ${uncountedSql}) AS counted (waiting)
       WHERE jid = r->>'account'`),
     reply: (row: readonly number[] | null) => {
-      const [offline = 0, aside = 0, guarded, exempt = 0] = row ?? [];
-      return {
-        exists: row !== null,
-        offline,
-        aside,
-        ...(guarded === 1 && { guarded: true }),
-        ...(exempt > 0 && { exempt }),
-      };
+      const [offline = 0, guarded, exempt = 0] = row ?? [];
+      return { exists: row !== null, offline, ...(guarded === 1 && { guarded: true }), ...(exempt > 0 && { exempt }) };
     },
   },
   'account.list': {

@@ -1,13 +1,10 @@
-/** Archives the messages of a whole group with a few statements, in place of a few for each entry, and joins
- *  those that are set aside. Not here: entries that also wait for their account, which go one by one (archive.ts).
- *  @module */
+/** Archives the messages of a whole group with a few statements, in place of a few for each entry. Not here: entries
+ *  that also wait for their account, which go one by one (archive.ts). @module */
 import type { ArchiveEntry } from '../../core/store/archive-operations.ts';
-import { accountOf, type AsideAppend } from '../../core/store/aside-appends.ts';
 import { firstAt, partsOf, timeOfSql, toleranceMs } from '../archive.ts';
-import { continuesRun } from '../aside-runs.ts';
 import { drawNumbers, held, lastNumber } from './archive.ts';
 import { eventLineSql } from './events.ts';
-import { define, representable } from './procedure.ts';
+import { define } from './procedure.ts';
 import type { Use } from './procedure.ts';
 
 /** A request as the database is sent it.
@@ -17,8 +14,6 @@ export interface Sendable {
   readonly text: string;
   /** How many entries there are, if the request can share its statements with others. */
   readonly rows?: number | undefined;
-  /** The request, if its text is a row of a run (../aside-runs.ts). */
-  readonly aside?: AsideAppend | undefined;
   /** Later entries may pass the request in a transaction, since that changes the outcome of neither. */
   readonly isApart?: boolean | undefined;
 }
@@ -41,26 +36,11 @@ export function rowsOf(entries: readonly ArchiveEntry[]): Sendable | undefined {
   return { text: JSON.stringify(rows).slice(1, -1), rows: rows.length };
 }
 
-/** A request that sets an archived message aside, as a row for `append_aside` (aside.ts). Later entries may pass it,
- *  since it reads only one that is there already.
- *  @internal */
-export function asideRowOf(request: AsideAppend & { readonly archived: number }): Sendable {
-  const { archived, at, xml, room } = request;
-  return { text: JSON.stringify([archived, at, xml, room], representable), aside: request };
-}
-
 /** Rows that are sent as one request. */
 interface Joint {
   readonly index: number;
   readonly texts: string[];
   rows: number;
-  /** The first request, if they are a run of messages to set aside. */
-  readonly aside: AsideAppend | undefined;
-}
-
-function textOf({ texts, aside: first }: Joint): string {
-  const head = first && { op: 'aside.rows', account: accountOf(first), screened: first.screened, aside: first.aside };
-  return `${JSON.stringify(head ?? { op: 'archive.rows' }, representable).slice(0, -1)},"rows":[${texts.join()}]}`;
 }
 
 /** Joins the rows of neighbouring requests.
@@ -71,31 +51,23 @@ export function joined(group: readonly Sendable[]): {
   readonly split: (answers: readonly unknown[]) => readonly unknown[];
 } {
   const sent: (string | Joint)[] = [];
-  const begin = (aside?: AsideAppend): Joint => (sent[sent.length] = { index: sent.length, texts: [], rows: 0, aside });
   let entries: Joint | undefined;
-  const places = group.map(({ text, rows, aside, isApart }): readonly [index: number, from?: number, to?: number] => {
-    if (aside !== undefined) {
-      const last = sent.at(-1);
-      const run = typeof last === 'object' && last.aside && continuesRun(last.aside, aside) ? last : begin(aside);
-      return [run.index, run.texts.push(text) - 1];
-    }
+  const places = group.map(({ text, rows, isApart }): readonly [index: number, from?: number, to?: number] => {
     if (rows === undefined) {
       if (isApart !== true) entries = undefined;
       return [sent.push(text) - 1];
     }
-    entries ??= begin();
+    entries ??= sent[sent.length] = { index: sent.length, texts: [], rows: 0 };
     entries.texts.push(text);
     return [entries.index, entries.rows, (entries.rows += rows)];
   });
   return {
-    texts: sent.map((each) => (typeof each === 'string' ? each : textOf(each))),
+    texts: sent.map((each) => (typeof each === 'string' ? each : `{"op":"archive.rows","rows":[${each.texts.join()}]}`)),
     split: (answers) =>
       places.map(([index, from, to]) => {
         if (from === undefined) return answers[index];
         const answer = answers[index] as readonly (number | null)[];
-        return to === undefined
-          ? answer[from]
-          : answer.slice(from, to).map((id) => (id === null ? 'no-owner' : { id }));
+        return answer.slice(from, to).map((id) => (id === null ? 'no-owner' : { id }));
       }),
   };
 }

@@ -2,13 +2,13 @@
  *  other requests need too (logs.ts). @module */
 import type { LogMessage } from '../../core/store/inbox-operations.ts';
 import { messageTimeSql } from '../archive.ts';
-import { ledgerIn, listedIn, loadedLedger, logPage, mostCounted, rowOf } from '../ledger.ts';
+import { ledgerIn, listedIn, loadedLedger, logPage, mayDeferBounds, mostChecked, rangesOf, rowOf } from '../ledger.ts';
 import type { Found, LedgerRow } from '../ledger.ts';
 import { held } from './archive.ts';
 import { entriesInRange, forRanges, lastUncounted, openRanges, ownerId, within } from './logs.ts';
-import { accountId, define, type ProceduresOf, type Use } from './procedure.ts';
+import { accountId, define, planning, type ProceduresOf, type Use } from './procedure.ts';
 
-const listOf = (condition: string): string => `array_agg(sequence ORDER BY sequence) FILTER (WHERE ${condition})`;
+const listOf = (condition: string): string => `array_agg(sequence) FILTER (WHERE ${condition})`;
 const surplusOf = (positions: string): string => `${positions}[:greatest(0, cardinality(${positions}) - _limit)]`;
 
 /** @internal */
@@ -28,6 +28,21 @@ export const inboxFunctions = (use: Use): readonly string[] => [
       END IF;
     END`,
   ),
+  // Whether there is a row behind `agreedUpTo` (../ledger.ts) of a ledger and the saved one.
+  define(
+    `changes_rows(_ledger ledger) RETURNS boolean ${planning}`,
+    `
+    DECLARE _open bigint[] := bounds_of(${openRanges}); _aside bigint[] := bounds_of(_ledger.aside::jsonb);
+      _agreed bigint;
+    BEGIN
+      _ledger := ledger_of(_ledger.account);
+      SELECT min(least(own, saved)) INTO _agreed FROM (
+        SELECT * FROM unnest(_open, bounds_of(${openRanges}))
+        UNION ALL SELECT * FROM unnest(_aside, bounds_of(_ledger.aside::jsonb))) AS bound (own, saved)
+      WHERE own IS DISTINCT FROM saved;
+      RETURN (SELECT 1 FROM offline WHERE account = _ledger.account AND sequence > _agreed LIMIT 1) IS NOT NULL;
+    END`,
+  ),
   // As `rowSaver` (../sqlite/sqlite-inbox.ts).
   define(
     'save_rows(r jsonb, _ledger ledger, _owner bigint) RETURNS bigint SET enable_sort = off SET jit = off',
@@ -36,14 +51,12 @@ export const inboxFunctions = (use: Use): readonly string[] => [
       _account bigint := _ledger.account; _limit bigint := (r->'aside'->'limit')::bigint; _text jsonb;
       _open bigint[] := bounds_of(${openRanges}); _aside bigint[] := bounds_of(_ledger.aside::jsonb);
       _received bigint[]; _reopened bigint[]; _expired bigint[]; _unnamed bigint[]; _direct bigint[]; _of_rooms bigint[];
-      _position bigint; _archived bigint; _surplus bigint[];
+      _position bigint; _archived bigint; _surplus bigint[]; _since bigint := ceil((r->'aside'->'since')::numeric);
+      _stored bigint[] := positions_in(_account, _owner, r->'positions', ${Number.MAX_SAFE_INTEGER});
     BEGIN
-      FOR _text IN SELECT jsonb_array_elements(r->'texts') LOOP
-        _position := (_text->'position')::bigint;
-        CONTINUE WHEN cardinality(positions_in(_account, _owner,
-          jsonb_build_array(jsonb_build_object('after', _position - 1, 'upTo', _position)), 1)) > 0;
-        PERFORM write_row(_account, _text, NULL);
-      END LOOP;
+      FOR _text IN
+        SELECT value FROM jsonb_array_elements(r->'texts') WHERE (value->'position')::bigint <> ALL (_stored)
+      LOOP PERFORM write_row(_account, _text, NULL); END LOOP;
       ${forRanges(
         "r->'lasting'",
         `INSERT INTO offline (account, sequence, at, xml, archived)
@@ -59,9 +72,9 @@ export const inboxFunctions = (use: Use): readonly string[] => [
       INTO _received, _reopened, _expired, _unnamed, _direct, _of_rooms FROM (
         SELECT sequence, archived, room, shared,
           ${within('sequence', '_open')} AS is_open, ${within('sequence', '_aside')} AS is_aside,
-          coalesce(aside_at, at) < (r->'aside'->'since')::numeric OR shared IS NOT NULL
+          coalesce(aside_at, at) < _since OR shared IS NOT NULL AND room IS NULL
             AND (SELECT expiry_at >= 0 FROM offline_text WHERE id = shared) IS NOT TRUE AS is_over
-        FROM offline WHERE account = _account OFFSET 0) AS own;
+        FROM offline WHERE account = _account ORDER BY sequence OFFSET 0) AS own;
       IF _received IS NOT NULL THEN
         FOR _position, _archived IN
           SELECT sequence, archived FROM offline
@@ -69,12 +82,12 @@ export const inboxFunctions = (use: Use): readonly string[] => [
         LOOP
           UPDATE archive SET position = _position WHERE id = _archived AND position IS NULL;
         END LOOP;
-        PERFORM forget_aside(_account, _received);
+        PERFORM remove_rows(_account, _received);
       END IF;
       IF _reopened IS NOT NULL THEN
         UPDATE offline SET room = NULL WHERE account = _account AND sequence = ANY (_reopened);
       END IF;
-      PERFORM set_aside_shared(_account, sequence, sequence) FROM unnest(_unnamed) AS sequence;
+      IF _unnamed IS NOT NULL THEN _expired := _expired || name_rooms(_account, _unnamed); END IF;
       _surplus := '{}'::bigint[] || ${surplusOf('_direct')} || ${surplusOf('_of_rooms')};
       PERFORM forget_positions(_account, _owner, _expired || _surplus) WHERE cardinality(_expired || _surplus) > 0;
       RETURN cardinality(_surplus);
@@ -85,28 +98,33 @@ export const inboxFunctions = (use: Use): readonly string[] => [
 /** @internal */
 export const inboxProcedures: ProceduresOf<'inbox'> = {
   'inbox.save': {
-    send: (request) => ({ ledger: rowOf(request.ledger), ...listedIn(request) }),
+    send: (request) => ({
+      ledger: rowOf(request.ledger),
+      positions: rangesOf(request.texts.map(({ position }) => position)),
+      mayDefer: mayDeferBounds(request.ledger),
+      ...listedIn(request),
+    }),
     sql: `
-      DECLARE _ledger ledger := jsonb_populate_record(NULL::ledger, r->'ledger'); _last bigint; _has_rows boolean;
-        _owner bigint; _given_up bigint := 0;
+      DECLARE _ledger ledger := jsonb_populate_record(NULL::ledger, r->'ledger'); _last bigint; _owner bigint;
+        _saves_rows boolean := r->'texts' <> '[]' OR r->'lasting' <> '[]'; _given_up bigint := 0;
       BEGIN
-        UPDATE account SET offline_sequence = greatest(offline_sequence, _ledger.head, ${lastUncounted}),
-          offline_waiting = 0, offline_shared = 0
+        UPDATE account SET offline_sequence = greatest(offline_sequence, _ledger.head), offline_waiting = 0
         WHERE jid = r->>'account' RETURNING id, offline_sequence INTO _ledger.account, _last;
         IF NOT FOUND THEN RETURN '0'; END IF;
-        LOOP
-          UPDATE ledger SET head = _ledger.head, open = _ledger.open, aside = _ledger.aside, had = _ledger.had
-          WHERE account = _ledger.account;
-          EXIT WHEN FOUND;
-          PERFORM convert_account(_ledger.account);
-        END LOOP;
-        _has_rows := r->'texts' <> '[]' OR r->'lasting' <> '[]'
-          OR (SELECT 1 FROM offline WHERE account = _ledger.account LIMIT 1) IS NOT NULL;
+        IF NOT _saves_rows AND (SELECT 1 FROM offline WHERE account = _ledger.account LIMIT 1) IS NOT NULL THEN
+          _saves_rows := CASE WHEN r->'mayDefer' = 'true' THEN changes_rows(_ledger) ELSE true END;
+        END IF;
+        UPDATE ledger SET head = _ledger.head, open = _ledger.open, aside = _ledger.aside, had = _ledger.had
+        WHERE account = _ledger.account;
+        IF NOT FOUND THEN INSERT INTO ledger SELECT _ledger.*; END IF;
         -- Most saves of a chat end here.
-        IF NOT _has_rows AND _ledger.open = '[]' AND _last = _ledger.head THEN RETURN '0'; END IF;
+        IF NOT _saves_rows AND _ledger.open = '[]' AND _last = _ledger.head THEN RETURN '0'; END IF;
         _owner := ${ownerId};
-        IF _has_rows THEN _given_up := save_rows(r, _ledger, _owner); END IF;
-        PERFORM recount(_ledger, _owner);
+        IF _saves_rows THEN
+          _given_up := save_rows(r, _ledger, _owner);
+          PERFORM recount(_ledger, _owner);
+        ELSE PERFORM count_open(_ledger, _owner);
+        END IF;
         RETURN to_jsonb(_given_up);
       END`,
   },
@@ -121,7 +139,7 @@ export const inboxProcedures: ProceduresOf<'inbox'> = {
         _rooms := of_rooms(_account, bounds_of(${openRanges}));
         RETURN jsonb_build_object('ledger', _ledger, 'head', _last,
           'open', positions_in(_account, _owner, ${openRanges}, ${Number.MAX_SAFE_INTEGER}),
-          'aside', positions_in(_account, _owner, _ledger.aside::jsonb, ${mostCounted}),
+          'aside', positions_in(_account, _owner, _ledger.aside::jsonb, ${mostChecked}),
           'events', _rooms._events, 'invitations', _rooms._invitations);
       END`,
     reply: (found: (Found & { ledger: LedgerRow; head: number }) | null) =>

@@ -2,7 +2,7 @@
  *  ../sqlite/sqlite-logs.ts. Whoever counts holds the account's row, since another node may expire its archive
  *  meanwhile. Not here: the requests for a log (inbox.ts), the counters' rule (../ledger-sql.ts). @module */
 import { messageTimeSql } from '../archive.ts';
-import { conversionSql, derivedLedgerSql, uncountedSql } from '../ledger-sql.ts';
+import { uncountedSql } from '../ledger-sql.ts';
 import { define, planning } from './procedure.ts';
 
 const most = Number.MAX_SAFE_INTEGER;
@@ -51,16 +51,15 @@ export const logFunctions: readonly string[] = [
         ORDER BY 1);
     END`,
   ),
-  // The saved ledger, or else the derived one.
+  // The saved ledger, or else `emptyLedger` (../ledger.ts).
   define(
-    'ledger_of(_account bigint) RETURNS ledger STABLE SET jit = off',
+    'ledger_of(_account bigint) RETURNS ledger STABLE',
     `
     DECLARE _ledger ledger;
     BEGIN
       SELECT * INTO _ledger FROM ledger WHERE account = _account;
       IF FOUND THEN RETURN _ledger; END IF;
-      FOR _ledger IN ${derivedLedgerSql('postgres')} WHERE id = _account LOOP END LOOP;
-      RETURN _ledger;
+      RETURN ROW(_account, 0::bigint, '[]'::text, '[]'::text, '[]'::text);
     END`,
   ),
   // The positions with a text, in their order.
@@ -94,8 +93,7 @@ export const logFunctions: readonly string[] = [
             (SELECT position FROM archive WHERE ${entriesInRange} ORDER BY position LIMIT 1));
           EXIT WHEN _after IS NULL;
           SELECT sequence, offline.at, archived, entry.former_id AS "formerId",
-            coalesce(entry.xml, addressed(event.xml, r->>'account'), offline.xml) AS xml,
-            coalesce(aside_at, (SELECT at FROM aside WHERE account = _account AND sequence = _after)) AS "asideAt",
+            coalesce(entry.xml, addressed(event.xml, r->>'account'), offline.xml) AS xml, aside_at AS "asideAt",
             coalesce(offline.room, event.room) AS room, shared IS NULL OR offline.room IS NULL OR expiry_at >= 0 AS lasts
           INTO _row FROM offline
           LEFT JOIN LATERAL (SELECT * FROM archive WHERE id = archived LIMIT 1) AS entry ON true
@@ -120,18 +118,17 @@ export const logFunctions: readonly string[] = [
     `of_rooms(_account bigint, _open bigint[], OUT _events bigint[], OUT _invitations bigint[]) ${planning}`,
     `
     BEGIN
-      _events := ARRAY(
-        SELECT sequence FROM offline WHERE account = _account AND shared + 0 IS NOT NULL AND ${within('sequence', '_open')});
+      _events := '{}';
+      FOR _n IN 1 .. cardinality(_open) BY 2 LOOP
+        _events := _events || ARRAY(
+          SELECT sequence FROM offline WHERE account = _account AND sequence > _open[_n] AND sequence <= _open[_n + 1]
+            AND shared + 0 IS NOT NULL);
+      END LOOP;
       _invitations := ARRAY(
         SELECT sequence FROM offline_exempt WHERE account = _account AND ${within('sequence', '_open')});
     END`,
   ),
-  define(
-    'convert_account(_account bigint) RETURNS void SET jit = off',
-    `BEGIN ${conversionSql('postgres', '= _account').join(';')}; END`,
-  ),
-  // Counts the archived positions beyond the counters, and answers whether there were any. An account that has any gets
-  // its ledger.
+  // Counts the archived positions beyond the counters, and answers whether there were any.
   define(
     `catch_up(_jid text) RETURNS boolean ${byIndex}`,
     `
@@ -139,14 +136,23 @@ export const logFunctions: readonly string[] = [
     BEGIN
       SELECT id INTO _account FROM account WHERE jid = _jid AND ${lastUncounted} IS NOT NULL FOR NO KEY UPDATE;
       IF NOT FOUND THEN RETURN false; END IF;
-      PERFORM convert_account(_account) WHERE (SELECT 1 FROM ledger WHERE account = _account) IS NULL;
       UPDATE account SET offline_sequence = coalesce(${lastUncounted}, offline_sequence),
         offline_waiting = offline_waiting + (SELECT count(*) ${uncountedSql})
       WHERE id = _account;
       RETURN true;
     END`,
   ),
-  // Counts the open messages anew.
+  // Counts the open messages anew, if no row has changed.
+  define(
+    `count_open(_ledger ledger, _owner bigint) RETURNS void ${byIndex}`,
+    `
+    BEGIN
+      UPDATE account SET offline_sequence = coalesce(${lastUncounted}, offline_sequence),
+        offline_waiting = cardinality(positions_in(id, _owner, ${openRanges}, ${most}))
+      WHERE id = _ledger.account;
+    END`,
+  ),
+  // The same after a change of rows, some of which may be exempt.
   define(
     `recount(_ledger ledger, _owner bigint) RETURNS void ${byIndex}`,
     `
@@ -157,9 +163,19 @@ export const logFunctions: readonly string[] = [
       _rooms := of_rooms(_account, bounds_of(${openRanges}));
       UPDATE offline_exempt SET total = cardinality(_rooms._invitations) WHERE account = _account AND sequence = (
         SELECT sequence FROM offline_exempt WHERE account = _account ORDER BY sequence DESC LIMIT 1);
-      UPDATE account SET offline_shared = cardinality(_rooms._events),
-        offline_waiting = cardinality(positions_in(_account, _owner, ${openRanges}, ${most}))
-      WHERE id = _account;
+      UPDATE account SET offline_shared = cardinality(_rooms._events)
+      WHERE id = _account AND offline_shared <> cardinality(_rooms._events);
+      PERFORM count_open(_ledger, _owner);
+    END`,
+  ),
+  define(
+    'remove_rows(_account bigint, _positions bigint[]) RETURNS void',
+    `
+    DECLARE _texts bigint[];
+    BEGIN
+      WITH gone AS (DELETE FROM offline WHERE account = _account AND sequence = ANY (_positions) RETURNING shared)
+      SELECT array_agg(shared) INTO _texts FROM gone WHERE shared IS NOT NULL;
+      IF _texts IS NOT NULL THEN PERFORM release_texts(_texts); END IF;
     END`,
   ),
   // Takes positions out for good. The counters stay.
@@ -172,24 +188,7 @@ export const logFunctions: readonly string[] = [
         SELECT id FROM unnest(_positions) AS meant, LATERAL (
           SELECT id FROM archive WHERE owner = _owner AND position BETWEEN meant AND meant ORDER BY position
         ) AS entry));
-      PERFORM forget_aside(_account, _positions);
-    END`,
-  ),
-  // Carries out `offline.remove` for an account with a ledger.
-  define(
-    'remove_positions(r jsonb, _account bigint) RETURNS void',
-    `
-    DECLARE _owner bigint := ${ownerId}; _ledger ledger; _needed jsonb;
-    BEGIN
-      PERFORM FROM account WHERE id = _account FOR NO KEY UPDATE;
-      _ledger := ledger_of(_account);
-      _needed := to_jsonb(ARRAY(
-        SELECT jsonb_build_object(
-          'after', greatest(meant->'after', own->'after'), 'upTo', least(meant->'upTo', own->'upTo'))
-        FROM jsonb_array_elements(r->'ranges') AS meant, jsonb_array_elements(${openRanges} || _ledger.aside::jsonb) AS own
-        WHERE meant->'after' < own->'upTo' AND own->'after' < meant->'upTo'));
-      PERFORM forget_positions(_account, _owner, positions_in(_account, _owner, _needed, ${most}));
-      PERFORM recount(_ledger, _owner);
+      PERFORM remove_rows(_account, _positions);
     END`,
   ),
   // Copies the texts of those among some archived messages that are open.

@@ -1,12 +1,10 @@
 /** Every operation as a function of the database, and how requests and answers travel. Not here: what each does
  *  (accounts.ts, offline.ts, archive.ts, nodes.ts, rooms.ts). @module */
-import { mayLag } from '../../core/store/aside-appends.ts';
 import type { StoreOperation, StoreOperations, StoreReply } from '../../core/store/store.ts';
 import { accountProcedures } from './accounts.ts';
-import { appendFunction, asideRowOf, rowsOf } from './appends.ts';
+import { appendFunction, rowsOf } from './appends.ts';
 import type { Sendable } from './appends.ts';
 import { archiveFunctions, archiveProcedures } from './archive.ts';
-import { asideFunctions } from './aside.ts';
 import { backendFunctions, idempotencyProcedures } from './backend.ts';
 import { conversationFunctions, conversationProcedures } from './conversations.ts';
 import { eventFunctions, eventProcedures } from './events.ts';
@@ -60,14 +58,10 @@ export type AdminQuery = keyof typeof adminQueries;
  *  @param more operations beside those of every store
  *  @internal */
 export function functionsOf(use: Use, more: Readonly<Record<string, { readonly sql: string }>> = {}): string {
-  const joint = {
-    'archive.rows': { sql: "BEGIN RETURN append_rows(r->'rows'); END" },
-    'aside.rows': { sql: 'BEGIN RETURN append_aside(r); END' },
-  };
+  const joint = { 'archive.rows': { sql: "BEGIN RETURN append_rows(r->'rows'); END" } };
   const blocks = Object.entries({ ...joint, ...more, ...procedures, ...adminQueries });
   return [
     ...offlineFunctions,
-    ...asideFunctions(use),
     ...textFunctions,
     ...logFunctions,
     ...inboxFunctions(use),
@@ -94,10 +88,9 @@ type Request<O extends StoreOperation> = { readonly op: O } & StoreOperations[O]
 export function sendableOf<O extends StoreOperation>(request: Request<O>): Sendable {
   const rows = request.op === 'archive.append' ? rowsOf((request as Request<'archive.append'>).entries) : undefined;
   if (rows !== undefined) return rows;
-  if (mayLag(request)) return asideRowOf(request);
   const { send }: Procedure<O> = procedures[request.op];
   const text = JSON.stringify({ ...request, ...send?.(request) }, representable);
-  // A save counts the entries that have passed it as lying beyond its head, which they do.
+  // The entries that pass a save lie beyond its head either way.
   return { text, isApart: request.op.startsWith('note.') || request.op === 'inbox.save' };
 }
 

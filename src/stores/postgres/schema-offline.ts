@@ -1,5 +1,6 @@
-/** The migrations for the stored messages that rooms have sent; ../sqlite/schema-offline.ts says what the columns mean.
- *  @module */
+/** The migrations for the stored messages of accounts, and for their ledgers; ../sqlite/schema-offline.ts says what the
+ *  columns mean. @module */
+import { asideMigration } from '../aside-migration.ts';
 
 /** @internal */
 export const offlineRooms = `
@@ -49,4 +50,13 @@ export const ledgers = `
   CREATE INDEX archive_position ON archive (owner, position) WHERE position IS NOT NULL;
   ALTER TABLE offline ADD COLUMN aside_at bigint;
   ALTER TABLE ledger ADD FOREIGN KEY (account) REFERENCES account ON DELETE CASCADE;
+  `;
+
+/** @internal */
+export const asideInLedgers = `
+  LOCK account, offline, aside IN SHARE UPDATE EXCLUSIVE MODE;
+  ${asideMigration('postgres')}
+  DROP INDEX offline_of_rooms;
+  DROP FUNCTION IF EXISTS names_of, set_aside, set_aside_shared, expire_aside, forget_aside, append_aside, "aside.rows",
+    release_exempt, convert_account, remove_positions;
   `;

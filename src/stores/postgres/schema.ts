@@ -4,7 +4,7 @@
 import { conversationRows } from './schema-conversations.ts';
 import { accountCounts } from './schema-accounts.ts';
 import { nodePeople } from './schema-nodes.ts';
-import { ledgers, offlineRooms, offlineTexts } from './schema-offline.ts';
+import { asideInLedgers, ledgers, offlineRooms, offlineTexts } from './schema-offline.ts';
 import { roomIndexes } from './schema-rooms.ts';
 
 /** The scripts that lead from an empty schema to the present one. Names compare by their bytes, as in SQLite, so no
@@ -209,4 +209,5 @@ export const migrations: readonly string[] = [
   // Most privacy lists only block, and a registration reads only those that allow something.
   `CREATE INDEX privacy_allowing ON privacy (sign(strpos(lists, 'action="allow"')));`,
   ledgers,
+  asideInLedgers,
 ];

@@ -1,6 +1,6 @@
 /** The PostgreSQL store as rows. Not here: what is done with them (../tables.ts). @module */
 import { anyRow, derivedTables, pageRows, tables } from '../tables.ts';
-import type { Row, Table, Tables } from '../tables.ts';
+import type { Row, Snapshot, Tables } from '../tables.ts';
 import { Claim } from './claim.ts';
 import { Connection } from './connection.ts';
 import { DatabaseFailure, failureOf } from './failure.ts';
@@ -69,26 +69,27 @@ export async function postgresTables(
  *  nothing, so an older schema stays as it is: the tables that it lacks are empty.
  *  @throws (rejects) DatabaseFailure, as reading does
  *  @internal */
-export async function postgresSnapshot(options: PostgresStoreOptions): Promise<Pick<Tables, 'read' | 'close'>> {
+export async function postgresSnapshot(options: PostgresStoreOptions): Promise<Snapshot & Pick<Tables, 'close'>> {
   const connection = await Connection.openPlain(options, 'waystate snapshot');
   const explain = (error: unknown): never => {
     connection.destroy();
     throw failureOf(options.url, error);
   };
   const present = await beginSnapshot(connection, options.url).catch(explain);
+  const pages = (table: string) => pagesOf(table, (text) => connection.rows<Row>(text).catch(explain));
   return {
-    read: (table) =>
-      present.includes(table) ? pagesOf(table, (text) => connection.rows<Row>(text).catch(explain)) : [],
+    read: (table) => (present.includes(table) ? pages(table) : []),
+    ...(present.includes('aside') && { aside: pages('aside') }),
     close: () => connection.close(),
   };
 }
 
 /** @returns the tables that the database has */
-async function beginSnapshot(connection: Connection, url: string): Promise<readonly Table[]> {
+async function beginSnapshot(connection: Connection, url: string): Promise<readonly string[]> {
   if ((await versionOf(connection, url)) === 0) throw new DatabaseFailure(url, 'has no store', 'address');
-  const found = await connection.rows<{ name: Table }>(
+  const found = await connection.rows<{ name: string }>(
     "SELECT name FROM unnest($1::text[]) AS name WHERE to_regclass('waystate.' || name) IS NOT NULL",
-    tables,
+    [...tables, 'aside'],
   );
   const present = found.map(({ name }) => name);
   // The locks come before the snapshot, since a table that is truncated after it would look empty.
@@ -97,7 +98,7 @@ async function beginSnapshot(connection: Connection, url: string): Promise<reado
   return present;
 }
 
-async function* pagesOf(table: Table, rowsOf: (text: string) => Promise<Row[]>): AsyncGenerator<readonly Row[]> {
+async function* pagesOf(table: string, rowsOf: (text: string) => Promise<Row[]>): AsyncGenerator<readonly Row[]> {
   await rowsOf(`DECLARE pages NO SCROLL CURSOR FOR SELECT * FROM ${table}`);
   const next = (): Promise<Row[]> => rowsOf(`FETCH ${pageRows} FROM pages`);
   for (let rows = await next(); rows.length > 0; rows = await next()) yield rows;

@@ -60,27 +60,20 @@ export const textFunctions: readonly string[] = [
       END LOOP;
     END`,
   ),
-  // Prepares the messages with shared texts among some that are being set aside: removes those whose texts have ended.
-  // Answers how many of these had waited.
+  // Gives events that are being set aside their room, and answers those whose texts have ended meanwhile.
   define(
-    'set_aside_shared(_account bigint, _from bigint, _to bigint) RETURNS bigint',
+    'name_rooms(_account bigint, _positions bigint[]) RETURNS bigint[]',
     `
     DECLARE _message record; _room text; _ended bigint[] := '{}';
     BEGIN
-      FOR _message IN
-        SELECT sequence, shared FROM offline WHERE account = _account AND sequence BETWEEN _from AND _to
-          AND shared + 0 IS NOT NULL AND room IS NULL
-      LOOP
+      FOR _message IN SELECT sequence, shared FROM offline WHERE account = _account AND sequence = ANY (_positions) LOOP
         -- Or the end of the text could pass this message by.
         SELECT room INTO _room FROM offline_text WHERE id = _message.shared AND expiry_at + 0 >= 0 FOR SHARE;
         IF FOUND THEN UPDATE offline SET room = _room WHERE account = _account AND sequence = _message.sequence;
-        ELSE
-          DELETE FROM offline WHERE account = _account AND sequence = _message.sequence;
-          _ended := _ended || _message.shared;
+        ELSE _ended := _ended || _message.sequence;
         END IF;
       END LOOP;
-      IF cardinality(_ended) > 0 THEN PERFORM release_texts(_ended); END IF;
-      RETURN cardinality(_ended);
+      RETURN _ended;
     END`,
   ),
   // As `textExpiry` (../sqlite/sqlite-texts.ts).

@@ -18,6 +18,7 @@ import { Addresses } from './addresses.ts';
 import { own } from './owner.ts';
 import { openDatabase } from './sqlite-database.ts';
 import type { SqliteStoreOptions } from './sqlite-database.ts';
+import { isOpenSql } from './sqlite-logs.ts';
 
 /** How much was moved.
  *  @internal */
@@ -142,14 +143,13 @@ function mergeLists(database: DatabaseSync, node: string, from: string, to: stri
 
 /** Counts the offline messages whose text is in an archive and will be rewritten. */
 function waitingInArchives(database: DatabaseSync): number {
-  return Number(
-    database
-      .prepare(
-        'SELECT count(*) AS messages FROM offline JOIN archive ON '
-          + 'archive.id = archived WHERE archive.xml <> new_xml(archive.xml)',
-      )
-      .get()?.['messages'],
-  );
+  const count = database.prepare(`
+    SELECT count(*) AS messages FROM archive WHERE xml <> new_xml(xml) AND id IN (
+      SELECT archived FROM offline
+      UNION SELECT archive.id FROM owner CROSS JOIN account ON account.jid = new_jid(ifnull(owner.jid, ''))
+      LEFT JOIN ledger ON account = account.id CROSS JOIN archive ON archive.owner = owner.id
+      WHERE position IS NOT NULL AND ${isOpenSql})`);
+  return Number(count.get()?.['messages']);
 }
 
 /** Rewrites the archives. If an archive has a peer under both the old and the new address, the two are merged. */

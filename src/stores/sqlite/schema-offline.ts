@@ -1,4 +1,5 @@
-/** The migrations for the stored messages that rooms have sent. @module */
+/** The migrations for the stored messages of accounts, and for their ledgers. @module */
+import { asideMigration } from '../aside-migration.ts';
 
 /** @internal */
 export const offlineRooms = `
@@ -41,9 +42,8 @@ export const offlineTexts = `
 
 /** @internal */
 export const ledgers = `
-  -- The last saved LedgerRecord of an account (machines/inbox/needs.ts); open, aside and had are its JSON. An account
-  -- with a ledger has no row in the table aside, and its exempt messages stay in offline_exempt while they are set
-  -- aside. total still counts only those that wait.
+  -- The last saved LedgerRecord of an account (machines/inbox/needs.ts); open, aside and had are its JSON. Exempt
+  -- messages stay in offline_exempt while they are set aside, but its total counts only those that wait.
   CREATE TABLE ledger (
     account INTEGER PRIMARY KEY REFERENCES account ON DELETE CASCADE,
     head INTEGER NOT NULL,
@@ -58,4 +58,10 @@ export const ledgers = `
   -- The position in the owner's log, which is offline.sequence for a message that has a row there too.
   ALTER TABLE archive ADD COLUMN position INTEGER;
   CREATE INDEX archive_position ON archive (owner, position) WHERE position IS NOT NULL;
+  `;
+
+/** @internal */
+export const asideInLedgers = `
+  ${asideMigration('sqlite')}
+  DROP INDEX offline_of_rooms;
   `;

@@ -5,7 +5,7 @@ import type { DatabaseSync } from 'node:sqlite';
 import { conversationRows } from './schema-conversations.ts';
 import { accountCounts } from './schema-accounts.ts';
 import { nodePeople } from './schema-nodes.ts';
-import { ledgers, offlineRooms, offlineTexts } from './schema-offline.ts';
+import { asideInLedgers, ledgers, offlineRooms, offlineTexts } from './schema-offline.ts';
 import { roomIndexes } from './schema-rooms.ts';
 import { undo } from './transaction.ts';
 
@@ -240,6 +240,7 @@ export const migrations: readonly string[] = [
   // Most privacy lists only block, and a registration reads only those that allow something.
   `CREATE INDEX privacy_allowing ON privacy (sign(instr(lists, 'action="allow"')));`,
   ledgers,
+  asideInLedgers,
 ];
 
 /** Brings a file to the present schema in one transaction, so that a process that dies half-way

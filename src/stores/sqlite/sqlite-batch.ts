@@ -2,7 +2,6 @@
  *  there are (group commit). A request that fails is undone alone. @module */
 import type { DatabaseSync } from 'node:sqlite';
 import type { StoreRequest } from '../../core/store/store.ts';
-import { inRuns } from '../aside-runs.ts';
 import { carryOut, isWrite } from '../operations.ts';
 import type { Outcome } from '../packed.ts';
 import type { SqliteOperations } from './sqlite-operations.ts';
@@ -38,11 +37,7 @@ export function batchRunner(database: DatabaseSync, operations: SqliteOperations
       start(batch);
       let outcomes: Outcome[];
       try {
-        outcomes = [];
-        for (const part of inRuns(batch)) {
-          if (!Array.isArray(part)) outcomes.push({ reply: carryOut(operations, part) });
-          else for (const reply of operations.appendAside(part)) outcomes.push({ reply });
-        }
+        outcomes = batch.map((request) => ({ reply: carryOut(operations, request) }));
         operations.flush();
       } catch {
         // That is rare; so only then each pays for being undone alone.

@@ -4,8 +4,8 @@ import type { DatabaseSync } from 'node:sqlite';
 import type { UnsavedText } from '../../core/store/inbox-operations.ts';
 import { messageTimeSql } from '../archive.ts';
 import { exemptSql } from '../conversations.ts';
-import { gapsIn, listedIn, loadedLedger, logPage, mostCounted, openIn, rangesOf, rowOf, surplusOf } from '../ledger.ts';
-import type { Save } from '../ledger.ts';
+import { agreedUpTo, gapsIn, listedIn, loadedLedger, logPage, mayDeferBounds, mostChecked } from '../ledger.ts';
+import { openIn, rangesOf, rowOf, surplusOf, type Save } from '../ledger.ts';
 import type { OperationsOf } from '../operations.ts';
 import { entriesSql, listSql, listsIn, rowsSql, type Log, type Logs } from './sqlite-logs.ts';
 import { textWriter } from './sqlite-texts.ts';
@@ -15,6 +15,7 @@ export function inboxOperations(database: DatabaseSync, logs: Logs): OperationsO
   const write = database.prepare(`
     INSERT INTO ledger (account, head, open, aside, had) VALUES (?, ?, ?, ?, ?) ON CONFLICT DO UPDATE
     SET head = excluded.head, open = excluded.open, aside = excluded.aside, had = excluded.had`);
+  const findRowBehind = database.prepare('SELECT 1 FROM offline WHERE account = ? AND sequence > ? LIMIT 1');
   const writeRow = rowWriter(database);
   const saveRows = rowSaver(database, logs);
   return {
@@ -22,7 +23,7 @@ export function inboxOperations(database: DatabaseSync, logs: Logs): OperationsO
       const log = logs.find(account);
       if (log === undefined) return null;
       const ledger = logs.ledgerOf(log);
-      const [open, aside] = [logs.positions(log, openIn(ledger)), logs.positions(log, ledger.aside, mostCounted)];
+      const [open, aside] = [logs.positions(log, openIn(ledger)), logs.positions(log, ledger.aside, mostChecked)];
       return loadedLedger(ledger, log.uncounted ?? log.sequence, { open, aside, ...logs.ofRooms(log, openIn(ledger)) });
     },
     'inbox.read': ({ account, positions, maxBytes }) => {
@@ -32,13 +33,18 @@ export function inboxOperations(database: DatabaseSync, logs: Logs): OperationsO
     'inbox.save': (request) => {
       const [found, { ledger }] = [logs.find(request.account), request];
       if (found === undefined) return 0;
-      const { head, open, aside, had } = rowOf(ledger);
-      if (!found.hasLedger && found.hasRows) logs.convert(found);
-      write.run(found.id, head, open, aside, had);
       const { texts, lasting } = listedIn(request);
-      const log: Log = texts.length + lasting.length > 0 ? { ...found, hasRows: 1 } : found;
+      const addsRows = texts.length + lasting.length > 0;
+      const log: Log = addsRows ? { ...found, hasRows: 1 } : found;
+      const isDeferred =
+        found.hasRows
+        && !addsRows
+        && mayDeferBounds(ledger)
+        && !findRowBehind.get(log.id, agreedUpTo(logs.ledgerOf(log), ledger));
+      const { head, open, aside, had } = rowOf(ledger);
+      write.run(log.id, head, open, aside, had);
       for (const text of texts) if (logs.positions(log, rangesOf([text.position])).length === 0) writeRow(log.id, text);
-      const givenUp = log.hasRows ? saveRows(log, { ...request, lasting }) : 0;
+      const givenUp = log.hasRows && !isDeferred ? saveRows(log, { ...request, lasting }) : 0;
       logs.recount(log, ledger);
       return givenUp;
     },
@@ -82,12 +88,13 @@ function rowSaver(database: DatabaseSync, logs: Logs): (log: Log, save: Save) =>
   // An event has its room only while it is set aside (schema-offline.ts).
   const nameRooms = changing('UPDATE offline SET room = (SELECT room FROM offline_text WHERE id = shared)');
   const dropRooms = changing('UPDATE offline SET room = NULL', '+shared IS NOT NULL AND +room IS NOT NULL');
+  // The expiry of a text removes the events that have their room.
   const survey = database.prepare(`
     SELECT ${listSql('isOver')} AS expired, ${listSql('NOT isOver AND shared IS NOT NULL AND room IS NULL')} AS unnamed,
       ${listSql('NOT isOver AND archived IS NULL AND coalesce(room, shared) IS NULL')} AS direct,
       ${listSql('NOT isOver AND archived IS NULL AND coalesce(room, shared) IS NOT NULL')} AS ofRooms
     FROM (
-      SELECT sequence, archived, room, shared, coalesce(aside_at, at) < :since OR shared IS NOT NULL
+      SELECT sequence, archived, room, shared, coalesce(aside_at, at) < :since OR shared IS NOT NULL AND room IS NULL
         AND NOT EXISTS (SELECT 1 FROM offline_text WHERE offline_text.id = shared AND expiry_at >= 0) AS isOver
       FROM ${rowsSql})`);
   return (log, { ledger, lasting, lastingAt, aside: { since, limit } }) => {

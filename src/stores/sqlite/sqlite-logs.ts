@@ -6,8 +6,8 @@ import type { Ranges } from '../../../machines/inbox/ranges.ts';
 import type { LogMessage } from '../../core/store/inbox-operations.ts';
 import { addressed } from '../../core/store/shared-operations.ts';
 import { messageTimeSql } from '../archive.ts';
-import { conversionSql, derivedLedgerSql, uncountedSql } from '../ledger-sql.ts';
-import { ledgerIn, openIn, type LedgerRow } from '../ledger.ts';
+import { uncountedSql } from '../ledger-sql.ts';
+import { emptyLedger, ledgerIn, openIn, type LedgerRow } from '../ledger.ts';
 
 /** What a request needs to know of an account's log.
  *  @internal */
@@ -20,14 +20,12 @@ export interface Log {
   readonly sequence: number;
   /** The last position, if it is beyond that. */
   readonly uncounted: number | null;
-  readonly hasLedger: 0 | 1;
   readonly hasRows: 0 | 1;
 }
 
 /** @internal */
 export interface Logs {
   find(jid: string): Log | undefined;
-  /** The saved ledger, or else the derived one. */
   ledgerOf(log: Log): LedgerRecord;
   /** The positions with a text, in their order. */
   positions(log: Log, ranges: Ranges, limit?: number): number[];
@@ -35,8 +33,7 @@ export interface Logs {
   messages(log: Log, ranges: Ranges): Iterable<LogMessage>;
   /** Which of some open positions are rooms' events, and which are exempt otherwise. */
   ofRooms(log: Log, open: Ranges): Record<'events' | 'invitations', number[]>;
-  convert(log: Log): void;
-  /** Counts the archived positions beyond the counters. An account that has any gets its ledger. */
+  /** Counts the archived positions beyond the counters. */
   catchUp(jid: string): Log | undefined;
   /** Counts the open messages anew. */
   recount(log: Log, ledger: LedgerRecord): void;
@@ -58,21 +55,26 @@ export const rowsSql = `json_each(:ranges) CROSS JOIN offline ON account = :id A
  *  @internal */
 export const entriesSql = `json_each(:ranges) CROSS JOIN archive ON owner = :owner AND ${inRange('position')}`;
 
-/** A column with the positions of the rows that meet a condition; {@link listsIn} reads it.
+/** Whether no client has received a row of `archive`, in a query that has its account's ledger or NULLs.
+ *  @internal */
+export const isOpenSql = `
+  (position > ifnull(head, 0) OR EXISTS (SELECT 1 FROM json_each(open) WHERE ${inRange('position')}))`;
+
+/** A column with the positions of the rows that meet a condition; {@link listsIn} reads it, and sorts them
+ *  at less cost than SQLite would.
  *  @internal */
 export const listSql = (condition: string): string =>
-  `json_group_array(sequence ORDER BY sequence) FILTER (WHERE ${condition})`;
+  `json_group_array(sequence) FILTER (WHERE ${condition})`;
 
 /** @internal */
 export const listsIn = <Name extends string>(row: object = {}): Record<Name, number[]> =>
   Object.fromEntries(
-    Object.entries(row).map(([name, list]) => [name, JSON.parse(list as string) as number[]]),
+    Object.entries(row).map(([name, list]) => [name, (JSON.parse(list as string) as number[]).sort((a, b) => a - b)]),
   ) as never;
 
 /** @internal */
 export function sqliteLogs(database: DatabaseSync): Logs {
   const reader = logReader(database);
-  const conversion = conversionSql('sqlite', '= ?').map((sql) => database.prepare(sql));
   const advance = database.prepare(`
     UPDATE account SET offline_sequence = ?, offline_waiting = offline_waiting + (SELECT count(*) ${uncountedSql})
     WHERE id = ?`);
@@ -92,22 +94,18 @@ export function sqliteLogs(database: DatabaseSync): Logs {
   const findOpen = database.prepare(`
     SELECT archive.id, account.jid FROM archive CROSS JOIN owner ON owner.id = archive.owner
     CROSS JOIN account ON account.jid = owner.jid LEFT JOIN ledger ON account = account.id
-    WHERE archive.id IN (SELECT value FROM json_each(?))
-      AND (position > ifnull(head, 0) OR EXISTS (SELECT 1 FROM json_each(open) WHERE ${inRange('position')}))`);
+    WHERE archive.id IN (SELECT value FROM json_each(?)) AND ${isOpenSql}`);
   const copy = database.prepare(`
     INSERT INTO offline (account, sequence, at, xml) SELECT ?, position, ${messageTimeSql}, xml FROM archive WHERE id = ?
     ON CONFLICT DO NOTHING`);
-  const convert = ({ id }: Log): void => conversion.forEach((statement) => statement.run(id));
   const catchUp: Logs['catchUp'] = (jid) => {
     const log = reader.find(jid);
     if (!log?.uncounted) return log;
-    if (!log.hasLedger) convert(log);
     advance.run(log.uncounted, log.id);
     return reader.find(jid);
   };
   return {
     ...reader,
-    convert,
     catchUp,
     recount(log, ledger) {
       const [{ id, hasRows }, open] = [log, openIn(ledger)];
@@ -136,11 +134,9 @@ function logReader(database: DatabaseSync): Pick<Logs, 'find' | 'ledgerOf' | 'po
   const find = database.prepare(`
     SELECT jid, id, (SELECT id FROM owner WHERE jid = account.jid) AS owner, offline_sequence AS sequence,
       (SELECT max(position) ${uncountedSql}) AS uncounted,
-      EXISTS (SELECT 1 FROM ledger WHERE account = account.id) AS hasLedger,
       EXISTS (SELECT 1 FROM offline WHERE account = account.id) AS hasRows
     FROM account WHERE jid = ?`);
   const saved = database.prepare('SELECT head, open, aside, had FROM ledger WHERE account = ?');
-  const derived = database.prepare(`${derivedLedgerSql('sqlite')} WHERE id = ?`);
   const positionsSql = `
     SELECT sequence FROM offline WHERE account = :id AND sequence > :after AND sequence <= :upTo
     UNION SELECT position FROM archive WHERE owner = :owner AND position > :after AND position <= :upTo ORDER BY 1`;
@@ -148,10 +144,9 @@ function logReader(database: DatabaseSync): Pick<Logs, 'find' | 'ledgerOf' | 'po
   const all = database.prepare(`SELECT json_group_array(sequence) AS list FROM (${positionsSql} LIMIT :limit + 0)`);
   const readRow = database.prepare(`
     SELECT offline.at, coalesce(archive.xml, offline_text.xml, offline.xml) AS xml, archived, former_id AS formerId,
-      coalesce(aside_at, aside.at) AS asideAt, coalesce(offline.room, offline_text.room) AS room, shared,
+      aside_at AS asideAt, coalesce(offline.room, offline_text.room) AS room, shared,
       shared IS NULL OR offline.room IS NULL OR expiry_at >= 0 AS lasts
-    FROM offline LEFT JOIN aside USING (account, sequence)
-    LEFT JOIN archive ON archive.id = archived LEFT JOIN offline_text ON offline_text.id = shared
+    FROM offline LEFT JOIN archive ON archive.id = archived LEFT JOIN offline_text ON offline_text.id = shared
     WHERE account = ? AND sequence = ?`);
   const readEntry = database.prepare(`
     SELECT ${messageTimeSql} AS at, xml, id AS archived, former_id AS formerId, 1 AS lasts
@@ -162,7 +157,10 @@ function logReader(database: DatabaseSync): Pick<Logs, 'find' | 'ledgerOf' | 'po
   );
   return {
     find: (jid) => find.get(jid) as Log | undefined,
-    ledgerOf: ({ id, hasLedger }) => ledgerIn((hasLedger ? saved : derived).get(id) as unknown as LedgerRow),
+    ledgerOf({ id }) {
+      const row = saved.get(id) as LedgerRow | undefined;
+      return row === undefined ? emptyLedger : ledgerIn(row);
+    },
     positions({ id, owner }, ranges, most = Number.MAX_SAFE_INTEGER) {
       let limit = most;
       return ranges.flatMap(({ after, upTo }) => {

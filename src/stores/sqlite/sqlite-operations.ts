@@ -10,7 +10,6 @@ import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { KeyGroup } from '../../core/store/keys.ts';
 import type { Credentials, RosterRecord } from '../../core/store/store.ts';
 import { uncountedSql } from '../ledger-sql.ts';
-import { mostCounted } from '../ledger.ts';
 import { noAccount } from '../operations.ts';
 import type { Operations, OperationsOf as Of } from '../operations.ts';
 import { archiveOperations, archiveRemoval, removalBatchSize } from './sqlite-archive.ts';
@@ -22,13 +21,13 @@ import { IdCache } from './sqlite-known.ts';
 import type { Logs } from './sqlite-logs.ts';
 import { nodeOperations, nodeRemoval, personRemoval } from './sqlite-nodes.ts';
 import { noteOperations } from './sqlite-notes.ts';
-import { offlineOperations, offlineQueue, type OfflineQueue } from './sqlite-offline.ts';
+import { offlineOperations, offlineQueue } from './sqlite-offline.ts';
 import { beyondAsciiIn, roomOperations } from './sqlite-rooms.ts';
 import { textOperations } from './sqlite-texts.ts';
 
 /** The operations, and what they know by heart: it is to be forgotten when somebody else has written, and when what they did is undone.
  *  @internal */
-export interface SqliteOperations extends Operations, Pick<OfflineQueue, 'appendAside'> {
+export interface SqliteOperations extends Operations {
   forget(): void;
   /** Writes the events that have gathered. To be called before a commit, and before a savepoint is released. */
   flush(): void;
@@ -59,12 +58,10 @@ export function sqliteOperations(database: DatabaseSync): SqliteOperations {
     ...outbox.operations,
     ...nodeOperations(database, stale),
     ...noteOperations(database),
-    appendAside: queue.appendAside,
     flush: () => outbox.flush(),
     forget() {
       known.forget();
       outbox.forget();
-      queue.asides.forget();
     },
   };
 }
@@ -108,10 +105,8 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal, logs:
   const removeNodes = nodeRemoval(database, removalBatchSize);
   const removePerson = personRemoval(database);
   const read = database.prepare(`
-    SELECT offline_waiting + (SELECT count(*) ${uncountedSql}) AS waiting,
-      (SELECT count(*) FROM aside WHERE account = account.id) AS aside, guarded,
-      offline_shared + ${exemptSql('account.id')} AS exempt,
-      (SELECT aside <> '[]' FROM ledger WHERE account = account.id) AS isInLedger
+    SELECT offline_waiting + (SELECT count(*) ${uncountedSql}) AS waiting, guarded,
+      offline_shared + ${exemptSql('account.id')} AS exempt
     FROM account WHERE jid = ?`);
   return {
     'account.list': ({ domain, contact, naming, beyondAscii, among }) => {
@@ -148,11 +143,9 @@ function accountOperations(database: DatabaseSync, removeArchive: Removal, logs:
     },
     'account.read': ({ account }) => {
       const row = read.get(account) as Record<string, number> | undefined;
-      const { waiting: offline = 0, aside: rows = 0, guarded, exempt = 0, isInLedger } = row ?? {};
-      const log = isInLedger ? logs.find(account) : undefined;
-      const aside = log ? logs.positions(log, logs.ledgerOf(log).aside, mostCounted).length : rows;
+      const { waiting: offline = 0, guarded, exempt = 0 } = row ?? {};
       const rare = { ...(guarded === 1 && { guarded: true as const }), ...(exempt > 0 && { exempt }) };
-      return { exists: row !== undefined, offline, aside, ...rare };
+      return { exists: row !== undefined, offline, ...rare };
     },
   };
 }

@@ -1,5 +1,6 @@
 /** The SQLite store as rows. Not here: what is done with them (tables.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
+import { asideMigration } from '../aside-migration.ts';
 import { own } from './owner.ts';
 import { openDatabase } from './sqlite-database.ts';
 import { anyRow, pageRows, tables } from '../tables.ts';
@@ -34,17 +35,27 @@ export function tablesOf(database: DatabaseSync, unlock = (): void => {}): Table
       if (page.length > 0) yield page;
     },
     clear: async () => tables.toReversed().forEach((table) => database.exec(`DELETE FROM ${table}`)),
-    async write(table, rows) {
-      const columns = Object.keys(rows[0] ?? {});
-      const insert = database.prepare(
-        `INSERT INTO ${table} (${columns.join()}) VALUES (${columns.map(() => '?').join()})`,
-      );
-      for (const row of rows) insert.run(...Object.values(row));
-    },
+    write: async (table, rows) => insertRows(database, table, rows),
     commit: async () => database.exec('COMMIT'),
     async close() {
       database.close();
       unlock();
     },
   };
+}
+
+function insertRows(database: DatabaseSync, table: string, rows: readonly Row[]): void {
+  const columns = Object.keys(rows[0] ?? {});
+  const insert = database.prepare(`INSERT INTO ${table} (${columns.join()}) VALUES (${columns.map(() => '?').join()})`);
+  for (const row of rows) insert.run(...Object.values(row));
+}
+
+/** Completes the copy of a store that has the table `aside`, as its migration would.
+ *  @internal */
+export async function copyAside(pages: AsyncIterable<readonly Row[]>, database: DatabaseSync): Promise<void> {
+  database.exec(`
+    BEGIN IMMEDIATE;
+    CREATE TABLE aside (account INTEGER, sequence INTEGER, at INTEGER, had TEXT, PRIMARY KEY (account, sequence))`);
+  for await (const rows of pages) insertRows(database, 'aside', rows);
+  database.exec(`${asideMigration('sqlite')} COMMIT`);
 }

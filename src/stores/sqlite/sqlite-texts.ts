@@ -33,23 +33,6 @@ export function textWriter(
     );
 }
 
-/** The same for a message that is set aside. Undefined if the text has ended, so that it can have no such message.
- *  @internal */
-export function lastingTextWriter(
-  database: DatabaseSync,
-): (text: SharedText & { readonly at: number }) => number | undefined {
-  const find = database.prepare('SELECT id, expiry_at >= 0 AS lasts FROM offline_text WHERE room = ? AND name = ?');
-  const insert = database.prepare(`
-    INSERT INTO offline_text (room, name, at, expiry_at, xml)
-    SELECT :room, :name, :at, :at, :xml FROM room WHERE jid = :room AND listing -> 'destroyed' IS NULL AND :at >= 0`);
-  return ({ room, name, at, xml }) => {
-    const found = find.get(room, name);
-    if (found !== undefined) return found['lasts'] === 1 ? (found['id'] as number) : undefined;
-    const { changes, lastInsertRowid } = insert.run({ room, name, at, xml });
-    return changes === 1 ? Number(lastInsertRowid) : undefined;
-  };
-}
-
 /** Marks the texts of a room that has gone. {@link textExpiry} removes their messages that are set aside.
  *  @internal */
 export function textEnding(database: DatabaseSync): (room: BareJid) => void {

@@ -60,10 +60,10 @@ export async function imported(files: Files, store: Store = memoryStore(), isDry
 }
 
 /** All that a store has of an account, as XEP-0227. */
-export async function exported(store: Store, account: BareJid): Promise<string> {
+export async function exported(store: Store, account: BareJid, asideSince = 0): Promise<string> {
   const privateKeys = ['urn:example:notes notes'];
   let xml = '';
-  for await (const piece of exportAccount({ store, account, secret, privateKeys })) xml += piece;
+  for await (const piece of exportAccount({ store, account, secret, privateKeys, asideSince })) xml += piece;
   return xml;
 }
 

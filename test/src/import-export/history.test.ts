@@ -5,6 +5,7 @@ import type { Store } from '../../../src/core/store/store.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
 import { all, idIn } from '../core/archive/heard.ts';
 import { InProcess } from '../../support/world/in-process.ts';
+import { setAside } from '../stores/fixtures.ts';
 import { exported, imported, juliet, prosody, romeo, room, serverData, wholeUser } from './fixtures.ts';
 
 /** Juliet's client on a server with this store. */
@@ -75,4 +76,17 @@ test('a room has its history with the old ids, and a moderator can remove an old
     <retract xmlns="${NS.retraction}"/></moderate></iq>`);
   const archive = (await send(`<iq id="q" type="set" to="${room}"><query xmlns="${NS.archive}"/></iq>`)).join('');
   expect([archive.match(/r\d €/g), archive]).toEqual([['r1 €', 'r3 €'], expect.stringContaining('id="r2"')]);
+});
+
+test('an export has the messages that wait or are set aside in the archive alone, unless they are too old', async () => {
+  const { store } = await imported({ a: serverData('<user name="juliet" password="secret"/>') });
+  const entries = ['too old', 'set aside', 'waiting'].map((body, index) => {
+    const xml = `<message><body>${body}</body></message>`;
+    return { owner: juliet, peer: romeo, at: 10 * index, xml, log: { position: index + 1 } };
+  });
+  await store.perform({ op: 'archive.append', entries });
+  await setAside((request) => store.perform(request), juliet, { upTo: 2 });
+  const { store: other } = await imported({ a: await exported(store, juliet, 5) });
+  const { messages } = await other.perform({ op: 'offline.read', account: juliet, maxBytes: Infinity });
+  expect(messages.map(({ xml }) => /<body>(.*)<\/body>/.exec(xml)?.[1])).toEqual(['set aside', 'waiting']);
 });

@@ -10,7 +10,7 @@ export function accountContract(perform: Perform): void {
     expect(await contentOf(perform)).toEqual(nothing);
     expect(await create(perform)).toBe(true);
     expect(await perform({ op: 'account.create', account: juliet, credentials: credentials('b') })).toBe(false);
-    expect(await contentOf(perform)).toEqual([{ exists: true, offline: 0, aside: 0 }, credentials(), [], [], null, [], [], []]);
+    expect(await contentOf(perform)).toEqual([{ exists: true, offline: 0 }, credentials(), [], [], null, [], [], []]);
   });
 
   test('account: credentials are replaced, for an account that exists', async () => {
@@ -90,7 +90,7 @@ export function accountContract(perform: Perform): void {
     const { messages: [oldMessage] } = await perform({ op: 'offline.read', account: juliet, maxBytes: Infinity });
     await perform({ op: 'account.remove', account: juliet });
     await create(perform);
-    expect(await contentOf(perform)).toEqual([{ exists: true, offline: 0, aside: 0 }, credentials(), [], [], null, [], [], []]);
+    expect(await contentOf(perform)).toEqual([{ exists: true, offline: 0 }, credentials(), [], [], null, [], [], []]);
     const empty = await perform({ op: 'roster.read', account: juliet });
     expect(empty.version).toBeGreaterThan(old.version);
     expect(await perform({ op: 'roster.write', account: juliet, record: record(romeo) })).toBeGreaterThan(empty.version);

@@ -251,7 +251,7 @@ export function waitingContract(perform: Perform): void {
     const [first = 0, second = 0] = await fill({ offline: { limit: 2 } }, { offline: { limit: 2 } });
     const outcomes = await append({ at: 3, xml: '3', offline: { limit: 2 } }, { at: 4, xml: '4' });
     expect(outcomes).toEqual([{ id: expect.any(Number), waits: false }, { id: expect.any(Number) }]);
-    expect(await perform({ op: 'account.read', account: juliet })).toEqual({ exists: true, offline: 2, aside: 0 });
+    expect(await perform({ op: 'account.read', account: juliet })).toEqual({ exists: true, offline: 2 });
     const messages = await waiting();
     expect(messages).toStrictEqual([
       { sequence: messages[0]?.sequence, at: 1, xml: '1', archived: first },
@@ -279,15 +279,6 @@ export function waitingContract(perform: Perform): void {
     await expect(wait(id + 1)).rejects.toThrow(/has no message/);
     const [message] = await waiting();
     expect(message).toStrictEqual({ sequence: message?.sequence, at: 5, xml: '<message/>', archived: id });
-  });
-
-  test('archive and offline: a message can be set aside from the beginning', async () => {
-    const [id] = await fill({ offline: { limit: 0, aside: { had: ['script'], at: 3, since: 0, limit: 9 } } });
-    expect(await perform({ op: 'account.read', account: juliet })).toEqual({ exists: true, offline: 0, aside: 1 });
-    expect([await waiting(), await waiting(0)]).toMatchObject([
-      [],
-      [{ xml: '1', archived: id, aside: { had: ['script'], at: 3 } }],
-    ]);
   });
 
   test('archive and offline: a guarded account archives nothing that waits and was not screened (XEP-0016 §2)', async () => {

@@ -6,7 +6,7 @@ import type { ConversationPage, ConversationRow } from '../../../src/core/store/
 import type { AffiliationRecord, Store } from '../../../src/core/store/store.ts';
 import { missedDocument } from '../../../src/core/store/conversation-operations.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
-import { create, jid, juliet as account, romeo, verona as room } from './fixtures.ts';
+import { create, jid, juliet as account, romeo, setAside, verona as room } from './fixtures.ts';
 
 const member = (address: string, affiliation: AffiliationRecord['affiliation'] = 'member') => ({
   jid: jid(address),
@@ -163,12 +163,7 @@ export function conversationContract(perform: Store['perform']): void {
     const { messages } = await perform({ op: 'offline.read', account, maxBytes: 999 });
     const [first = 0, , third = 0] = messages.map(({ sequence }) => sequence);
     await perform({ op: 'offline.remove', account, ranges: [{ after: third - 1, upTo: third }] });
-    await perform({
-      op: 'offline.remove',
-      account,
-      ranges: [{ after: 0, upTo: first }],
-      aside: { had: ['bot'], at: 1, since: 0, limit: 9 },
-    });
+    await setAside(perform, account, { upTo: first });
     expect(await perform({ op: 'account.read', account })).toMatchObject({ offline: 2, exempt: 1 });
     expect(await keep()).toBe('full');
   });
@@ -179,11 +174,9 @@ export function conversationContract(perform: Store['perform']): void {
 
   test('offline: what rooms have sent is set aside under a limit of its own', async () => {
     await create(perform);
-    const aside = { had: ['page'], at: 1, since: 0, limit: 2 };
     for (const xml of ['a', 'b', 'c']) await store(xml);
-    for (const xml of ['1', '2', '3']) await store(xml, { room });
-    await perform({ op: 'offline.remove', account, ranges: [{ after: 0, upTo: Number.MAX_SAFE_INTEGER }], aside });
-    await store('4', { room, aside });
+    for (const xml of ['1', '2', '3', '4']) await store(xml, { room });
+    await setAside(perform, account, { limit: 2 });
     expect(await stored()).toEqual(['b', 'c', '3', '4']);
   });
 
@@ -192,7 +185,10 @@ export function conversationContract(perform: Store['perform']): void {
     const event = { room, limit: 2, isExempt: true, countsExempt: true };
     const outcomes = [await store('1', event), await store('a', { limit: 1 }), await store('2', event)];
     expect(outcomes).toEqual(['stored', 'stored', 'full']);
-    for (const xml of ['3', '4']) await store(xml, { room, aside: { had: ['page'], at: 1, since: 0, limit: 1 } });
+    const texts = [3, 4].map((position) => ({ position, at: 1, xml: `${position}`, room }));
+    const ledger = { head: 4, open: [{ after: 0, upTo: 2 }], aside: [{ after: 2, upTo: 4 }], had: [] };
+    const terms = { lasting: [], lastingAt: 0, aside: { since: 0, limit: 1 } };
+    await perform({ op: 'inbox.save', account, ledger, texts, ...terms });
     expect(await stored()).toEqual(['1', 'a', '4']);
   });
 

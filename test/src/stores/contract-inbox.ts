@@ -2,8 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Ranges } from '../../../machines/inbox/ranges.ts';
 import type { Store, StoreRequest } from '../../../src/core/store/store.ts';
-import { mostCounted, rangesOf, type Save } from '../../../src/stores/ledger.ts';
-import { isWhole } from '../../support/effort.ts';
+import { mostChecked, rangesOf, type Save } from '../../../src/stores/ledger.ts';
 import { sharingOn } from './contract-shared.ts';
 import { create, juliet as account, romeo, verona as room } from './fixtures.ts';
 
@@ -47,7 +46,7 @@ export function inboxContract(perform: Store['perform']): void {
     await save(ledger, { texts: [own(1), own(4, { room, isExempt: true }), event(5), own(6), own(7)] });
     await save(ledger, { texts: [own(6, { xml: 'again' })] });
     expect(await load()).toEqual({ ...ledger, events: at(5), invitations: at(3, 4) });
-    expect(await count()).toEqual({ exists: true, offline: 4, aside: 2, exempt: 3 });
+    expect(await count()).toEqual({ exists: true, offline: 4, exempt: 3 });
     const archived = expect.any(Number) as number;
     expect(await read(at(2, 3, 5, 6, 7))).toEqual({
       messages: [
@@ -67,7 +66,7 @@ export function inboxContract(perform: Store['perform']): void {
     );
     await save({ head: 7 });
     expect([await positions(), await stored(), await texts(), await waiting()]).toEqual([[1, 2, 3], [], [], 0]);
-    expect(await count()).toEqual({ exists: true, offline: 0, aside: 0 });
+    expect(await count()).toEqual({ exists: true, offline: 0 });
   });
 
   test.for([false, true])('inbox: what lies beyond the head waits (with a saved ledger: %s)', async (isSaved) => {
@@ -91,24 +90,6 @@ export function inboxContract(perform: Store['perform']): void {
     expect([await load(), await positions()]).toEqual([{ ...empty, head: 9 }, []]);
   });
 
-  test('inbox: the ledger is derived until the first save, which keeps the times', async () => {
-    await open();
-    const aside = (time: number, ...had: string[]) => ({ aside: { had, at: time, since: 0, limit: 9 } });
-    for (const more of [aside(11, 'b', 'a'), aside(12, 'b'), {}, aside(14, 'c'), {}]) await append(more);
-    const had = [
-      ['a', at(1)],
-      ['b', at(1, 2)],
-      ['c', at(4)],
-    ] as const;
-    const ledger = { ...empty, head: 5, open: at(3, 5), aside: at(1, 2, 4), had };
-    const times = async () => (await read()).messages.map(({ asideAt }) => asideAt);
-    for (let saves = 0; saves < 2; saves += 1) {
-      expect([await load(), await times()]).toEqual([ledger, [11, 12, undefined, 14, undefined]]);
-      expect(await count()).toEqual({ exists: true, offline: 2, aside: 3 });
-      await save(ledger);
-    }
-  });
-
   test('inbox: a receipt can be taken back while the archive has the text', async () => {
     await open();
     await perform({
@@ -130,7 +111,7 @@ export function inboxContract(perform: Store['perform']): void {
     await perform({ op: 'offline.remove', account, ranges: at(1, 2, 4, 5) });
     for (let saves = 0; saves < 2; saves += 1) {
       expect([await load(), await texts()]).toEqual([{ ...empty, head: 5, open: at(3) }, []]);
-      expect(await count()).toEqual({ exists: true, offline: 1, aside: 0 });
+      expect(await count()).toEqual({ exists: true, offline: 1 });
       await save(ledger);
     }
   });
@@ -146,7 +127,7 @@ export function inboxContract(perform: Store['perform']): void {
       { sequence: 3, at: 5, xml: 'm3', asideAt: 7 },
       { sequence: 5, at: 5, xml: 'm5' },
     ]);
-    expect(await count()).toEqual({ exists: true, offline: 2, aside: 1 });
+    expect(await count()).toEqual({ exists: true, offline: 2 });
     expect(await perform({ op: 'offline.replace', account, sequence: 5, xml: '-' })).toBe(true);
     expect(await load()).toEqual({ ...empty, head: 5, open: at(1, 5), aside: at(3) });
   });
@@ -166,11 +147,28 @@ export function inboxContract(perform: Store['perform']): void {
     expect([await save(ledger, { aside: { since: 8, limit: 2 } }), await positions()]).toEqual([0, [4]]);
   });
 
-  test.runIf(isWhole)('inbox: archived messages are set aside without a limit', async () => {
+  test('inbox: archived messages are set aside without a limit', async () => {
     await open();
-    const head = mostCounted + 5;
+    const head = mostChecked + 5;
     await log(...Array.from({ length: head - 1 }, (_, index) => index + 2));
     await save({ head, aside: [{ after: 0, upTo: head }] });
-    expect([(await load())?.aside, (await count()).aside]).toEqual([[{ after: 1, upTo: head }], mostCounted]);
+    expect((await load())?.aside).toEqual([{ after: 1, upTo: head }]);
+  });
+
+  test('inbox: among many set-aside messages, a save reaches each row that it changes', async () => {
+    await open();
+    const upTo = (last: number): Ranges => [{ after: 0, upTo: last }];
+    await log(...Array.from({ length: 200 }, (_, index) => index + 1));
+    const bounds = { aside: { since: 0, limit: 1 } };
+    await save({ head: 203, aside: upTo(200), open: at(201, 202, 203) }, { texts: [own(201), own(202), event(203)] });
+    await log(204);
+    await save({ head: 204, aside: [...upTo(200), ...at(204)], open: at(201, 202, 203) }, bounds);
+    expect(await count()).toEqual({ exists: true, offline: 3, exempt: 1 });
+    expect(await save({ head: 204, aside: upTo(204) }, bounds)).toBe(1);
+    await log(205);
+    await save({ head: 205, aside: upTo(205) }, bounds);
+    expect([(await positions()).slice(200), await count()]).toEqual([[202, 203, 204, 205], { exists: true, offline: 0 }]);
+    await save({ head: 205, aside: upTo(202) }, bounds);
+    expect([(await positions()).slice(200), await texts()]).toEqual([[202, 204, 205], []]);
   });
 }

@@ -1,8 +1,7 @@
 /** The contract of a store: what has an order or a version, the roster and the waiting messages; and rooms.
  *  @module */
 import { expect, test } from 'vitest';
-import { create, jid, juliet, listing, record, romeo, roomRecord, verona } from './fixtures.ts';
-import type { Aside } from '../../../src/core/store/store.ts';
+import { create, jid, juliet, listing, record, romeo, roomRecord, setAside, verona } from './fixtures.ts';
 import type { Perform } from './fixtures.ts';
 
 const removal = (upTo: number) => ({ op: 'offline.remove', account: juliet, ranges: [{ after: 0, upTo }] }) as const;
@@ -65,7 +64,7 @@ export function offlineContract(perform: Perform): void {
     expect(messages.map(({ at, xml }) => [at, xml])).toEqual([[3, '3'], [1, '1'], [2, '2']]);
     const sequences = messages.map(({ sequence }) => sequence);
     expect(sequences).toEqual([...new Set(sequences)].sort((a, b) => a - b));
-    expect(await perform({ op: 'account.read', account: juliet })).toEqual({ exists: true, offline: 3, aside: 0 });
+    expect(await perform({ op: 'account.read', account: juliet })).toEqual({ exists: true, offline: 3 });
   });
 
   test('offline: the limit counts what waits now', async () => {
@@ -96,7 +95,7 @@ export function offlineContract(perform: Perform): void {
     }
     await append('4');
     expect(await waiting()).toEqual(['3', '4']);
-    expect(await perform({ op: 'account.read', account: juliet })).toEqual({ exists: true, offline: 2, aside: 0 });
+    expect(await perform({ op: 'account.read', account: juliet })).toEqual({ exists: true, offline: 2 });
     expect(await waiting(romeo)).toEqual(['1']);
   });
 
@@ -125,102 +124,30 @@ export function offlineContract(perform: Perform): void {
     await perform(removal(first?.sequence ?? 0));
     expect(await waiting()).toEqual(['2']);
   });
-}
 
-/** Messages that only resources without available presence have had are set aside for the first with it. */
-export function asideContract(perform: Perform): void {
-  const aside = (had: string, at: number, rest: Partial<Aside> = {}): Aside => ({ had: [had], at, since: 0, limit: 9, ...rest });
-  const append = (xml: string, by?: Aside) => perform({ op: 'offline.append', account: juliet, at: 1, xml, limit: 2, ...(by && { aside: by }) });
-  const remove = (upTo: number, by?: Aside) => perform({ ...removal(upTo), ...(by && { aside: by }) });
-  const read = async (after?: number) => (await perform({ op: 'offline.read', account: juliet, maxBytes: Infinity, ...(after !== undefined && { after }) })).messages;
-  const counts = async () => {
-    const { offline, aside: beside } = await perform({ op: 'account.read', account: juliet });
-    return [offline, beside];
-  };
+  const read = async (after: number) =>
+    (await perform({ op: 'offline.read', account: juliet, maxBytes: Infinity, after })).messages;
+  const counts = () => perform({ op: 'account.read', account: juliet });
 
-  test('ranges: a removal touches only the messages within them, and counts only those that waited', async () => {
+  test('offline: what is set aside makes room, and comes only to who asks for it', async () => {
     await create(perform);
-    for (const [xml, by] of [['1'], ['2', 'a'], ['3'], ['4', 'a']] as const) await append(xml, by && aside(by, 1));
-    const sequences = (await read(0)).map(({ sequence }) => sequence);
-    const only = (...places: number[]) => {
-      const ranges = sequences.flatMap((upTo, at) => (places.includes(at + 1) ? { after: upTo - 1, upTo } : []));
-      return { op: 'offline.remove', account: juliet, ranges } as const;
-    };
-    const left = async () => (await read(0)).map((each) => each.xml + (each.aside?.had.join('') ?? ''));
-    await perform({ ...only(1, 4), aside: aside('b', Date.UTC(9999, 11, 31)) });
-    expect([await left(), await counts()]).toEqual([['1b', '2a', '3', '4ab'], [1, 3]]);
-    await perform(only(1, 3));
-    expect([await left(), await counts()]).toEqual([['2a', '4ab'], [0, 2]]);
+    for (const xml of ['1', '2']) await append(xml, 2);
+    await setAside(perform, juliet, { upTo: 1 });
+    expect(await counts()).toMatchObject({ offline: 1 });
+    expect([await append('3', 2), await append('4', 2), await waiting()]).toEqual(['stored', 'full', ['2', '3']]);
+    expect((await read(0)).map(({ aside }) => aside)).toEqual([{ had: ['page'], at: 1 }, undefined, undefined]);
+    expect((await read(1)).map(({ xml }) => xml)).toEqual(['2', '3']);
   });
 
-  test.each([
-    ['a', '2345', '1'], ['b"é', '345', '2'], ['c', '45', '3'], ['d', '45', '5'], ['new', '45', ''], [',', '45', ''],
-  ])('ranges: a read for the resource %s skips no message that it is to get', async (resource, expected, last) => {
+  test('offline: a removal touches only the messages within its ranges, and an account takes all along', async () => {
     await create(perform);
-    for (const [index, by] of ['a', 'b"é', 'c', undefined, 'd'].entries())
-      await append(`${index + 1}`, by === undefined ? by : aside(by, 1, { had: ['x', by] }));
-    const all = await read(0);
-    const textOf = (sequence?: number) => all.find((each) => each.sequence === sequence)?.xml ?? '';
-    const page = await perform({ op: 'offline.read', account: juliet, maxBytes: 99, after: 0, resource });
-    expect([page.messages.map(({ xml }) => xml).join(''), textOf(page.lastHad)]).toEqual([expected, last]);
-    expect(textOf(page.start)).toBe(`${5 - expected.length}`);
-  });
-
-  test('aside: what is set aside makes room, and comes to who asks for it only', async () => {
-    await create(perform);
-    for (const xml of ['1', '2']) await append(xml);
-    const [first] = await read();
-    await remove(first?.sequence ?? 0, aside('script', 5));
-    expect(await counts()).toEqual([1, 1]);
-    expect([await append('3'), await append('4')]).toEqual(['stored', 'full']);
-    expect((await read()).map(({ xml }) => xml)).toEqual(['2', '3']);
-    expect((await read(0)).map(({ xml, aside: by }) => [xml, by])).toEqual([['1', { had: ['script'], at: 5 }], ['2', undefined], ['3', undefined]]);
-    expect((await read(first?.sequence)).map(({ xml }) => xml)).toEqual(['2', '3']);
-  });
-
-  test('aside: a message may be set aside from the beginning, whatever waits', async () => {
-    await create(perform);
-    for (const xml of ['1', '2']) await append(xml);
-    expect([await append('3', aside('script', 7)), await append('4')]).toEqual(['stored', 'full']);
-    expect(await counts()).toEqual([2, 1]);
-    expect((await read(0)).map(({ xml, aside: by }) => [xml, by?.at])).toEqual([['1', undefined], ['2', undefined], ['3', 7]]);
-  });
-
-  test('aside: a message keeps its time, and the names of all who have had it', async () => {
-    await create(perform);
-    await append('1', aside('script', 1));
-    const [message] = await read(0);
-    for (const [name, at] of [['telephone', 2], ['script', 3]] as const) await remove(message?.sequence ?? 0, aside(name, at));
-    const [{ aside: by } = {}] = await read(0);
-    expect([by?.at, by?.had.toSorted()]).toEqual([1, ['script', 'telephone']]);
-    expect(await counts()).toEqual([0, 1]);
-  });
-
-  test('aside: the old go, then the oldest of too many; what waits stays', async () => {
-    await create(perform);
-    await append('waits');
-    for (const at of [1, 2, 3, 4]) await append(`${at}`, aside('script', at));
-    await append('5', aside('script', 5, { since: 2 }));
-    expect((await read(0)).map(({ xml }) => xml)).toEqual(['waits', '2', '3', '4', '5']);
-    await append('6', aside('script', 6, { limit: 2 }));
-    expect((await read(0)).map(({ xml }) => xml)).toEqual(['waits', '5', '6']);
-    await remove(Infinity, aside('script', 7, { limit: 1 }));
-    expect((await read(0)).map(({ xml }) => xml)).toEqual(['6']);
-    expect(await counts()).toEqual([0, 1]);
-  });
-
-  test('aside: it is forgotten with what waits, and goes with the account', async () => {
-    await create(perform);
-    await append('1', aside('script', 1));
-    await append('2');
-    const [, last] = await read(0);
-    await remove(last?.sequence ?? 0);
-    expect([await read(0), await counts()]).toEqual([[], [0, 0]]);
-    expect([await append('3'), await append('4'), await append('5')]).toEqual(['stored', 'stored', 'full']);
-    await append('6', aside('script', 1));
+    for (const xml of ['1', '2', '3', '4']) await append(xml);
+    await setAside(perform, juliet, { upTo: 2 });
+    await perform({ op: 'offline.remove', account: juliet, ranges: [1, 3].map((upTo) => ({ after: upTo - 1, upTo })) });
+    expect([await read(0), await counts()]).toMatchObject([[{ xml: '2' }, { xml: '4' }], { offline: 1 }]);
     await perform({ op: 'account.remove', account: juliet });
     await create(perform);
-    expect([await read(0), await counts()]).toEqual([[], [0, 0]]);
+    expect([await read(0), await counts()]).toMatchObject([[], { offline: 0 }]);
   });
 }
 
@@ -270,7 +197,7 @@ export function privacyContract(perform: Perform): void {
     for (const xml of ['<a/>', '<b/>', null]) {
       expect(await perform({ op: 'privacy.write', account: juliet, xml })).toBeNull();
       expect(await perform({ op: 'privacy.read', account: juliet })).toBe(xml);
-      expect(await perform({ op: 'account.read', account: juliet })).toEqual({ exists: true, offline: 0, aside: 0, ...(xml !== null && { guarded: true }) });
+      expect(await perform({ op: 'account.read', account: juliet })).toEqual({ exists: true, offline: 0, ...(xml !== null && { guarded: true }) });
     }
   });
 

@@ -1,9 +1,8 @@
 /** What the package's stores do with the events that the subscribers of a room share (DESIGN D25). @module */
 import { expect, test } from 'vitest';
-import type { Aside, Store } from '../../../src/core/store/store.ts';
-import { create, jid, juliet, romeo, verona as room } from './fixtures.ts';
+import type { Store } from '../../../src/core/store/store.ts';
+import { create, jid, juliet, romeo, setAside, verona as room } from './fixtures.ts';
 
-const aside = { had: ['page'], at: 1, since: 0, limit: 9 };
 const all = Number.MAX_SAFE_INTEGER;
 const listing = { room, creator: romeo, name: '', isPublic: false };
 const record = { room, creator: romeo, options: {}, affiliations: [] };
@@ -22,8 +21,8 @@ export function sharingOn(perform: Store['perform']) {
     open: () => Promise.all([create(perform), create(perform, romeo), perform({ op: 'room.write', record, listing })]),
     stored: async (account = juliet) => (await read(account)).map(({ xml }) => xml.replace(/<[^>]*>/g, '')),
     texts: async () => (await perform({ op: 'text.find', room, part: '' })).map(({ name }) => name),
-    remove: (account = juliet, { upTo = all, ...more }: { upTo?: number; aside?: Aside } = {}) =>
-      perform({ op: 'offline.remove', account, ranges: [{ after: 0, upTo }], ...more }),
+    remove: (account = juliet, { upTo = all } = {}) =>
+      perform({ op: 'offline.remove', account, ranges: [{ after: 0, upTo }] }),
   };
 }
 
@@ -59,12 +58,12 @@ export function sharedContract(perform: Store['perform']): void {
     await open();
     await Promise.all(['1', '2', '3'].map((name) => share(name)));
     expect([await append('a', 1), await append('b', 1)]).toEqual(['stored', 'full']);
-    expect(await count()).toEqual({ exists: true, offline: 4, aside: 0, exempt: 3 });
-    await remove(juliet, { upTo: 1, aside });
-    await remove(juliet, { upTo: 1, aside });
-    expect(await count()).toEqual({ exists: true, offline: 3, aside: 1, exempt: 2 });
+    expect(await count()).toEqual({ exists: true, offline: 4, exempt: 3 });
+    await setAside(perform, juliet, { upTo: 1 });
+    await setAside(perform, juliet, { upTo: 1 });
+    expect(await count()).toEqual({ exists: true, offline: 3, exempt: 2 });
     await remove(juliet, { upTo: 2 });
-    expect(await count()).toEqual({ exists: true, offline: 2, aside: 0, exempt: 1 });
+    expect(await count()).toEqual({ exists: true, offline: 2, exempt: 1 });
   });
 
   test('shared: a text goes with its last message, however that goes', async () => {
@@ -74,10 +73,10 @@ export function sharedContract(perform: Store['perform']): void {
     expect(await texts()).toEqual(['received', 'removed', 'displaced']);
     await remove(romeo, { upTo: 1 });
     await perform({ op: 'account.remove', account: romeo });
-    await remove(juliet, { aside });
+    await setAside(perform, juliet);
     expect(await texts()).toEqual(['displaced']);
-    await perform({ op: 'offline.append', account: juliet, at: 1, xml: 'chat', limit: 9, aside });
-    await share('last', { aside: { ...aside, limit: 1 } });
+    await Promise.all([append('chat'), share('last')]);
+    await setAside(perform, juliet, { limit: 1 });
     expect([await texts(), await stored()]).toEqual([['last'], ['chat', 'last']]);
   });
 
@@ -89,7 +88,7 @@ export function sharedContract(perform: Store['perform']): void {
     ]);
     const replace = (name: string) => perform({ op: 'text.replace', room, name, xml: xmlOf('-') });
     expect([await replace('secret'), await replace('unknown')]).toEqual([true, false]);
-    await share('secret', { accounts: [romeo], aside });
+    await share('secret', { accounts: [romeo] });
     expect([await stored(), await stored(romeo)]).toEqual([
       ['-', 'other'],
       ['other', '-'],
@@ -101,24 +100,25 @@ export function sharedContract(perform: Store['perform']): void {
 
   test.for(['room', 'time'])('shared: what is set aside ends with its %s, and what waits stays', async (end) => {
     await open();
-    await Promise.all([share('both'), share('seen', { aside })]);
-    await remove(juliet, { aside });
+    await Promise.all([share('both'), share('seen', { accounts: [juliet] })]);
+    await setAside(perform, juliet);
     await expire(5);
     expect(await stored()).toEqual(['both', 'seen']);
     if (end === 'room') await perform({ op: 'room.remove', room });
     else while ((await expire(6, 1)) === 1);
     expect([await stored(), await stored(romeo)]).toEqual([[], ['both']]);
     await expire(0);
-    expect([await texts(), await count()]).toEqual([['both'], { exists: true, offline: 0, aside: 0 }]);
-    await remove(romeo, { aside });
-    expect([await texts(), await count(romeo)]).toEqual([[], { exists: true, offline: 0, aside: 0 }]);
+    expect([await texts(), await count()]).toEqual([['both'], { exists: true, offline: 0 }]);
+    await setAside(perform, romeo);
+    expect([await texts(), await count(romeo)]).toEqual([[], { exists: true, offline: 0 }]);
   });
 
   test.for([true, false])('shared: an event of a room that has gone is not set aside (tombstone: %s)', async (has) => {
     await open();
     await perform({ op: 'room.remove', room });
     if (has) await perform({ op: 'room.write', record, listing: { ...listing, destroyed: { at: 1 } } });
-    expect([await share('seen', { aside }), await share('late')]).toEqual(Array(2).fill(['stored', 'stored']));
+    expect([await share('seen'), await share('late')]).toEqual(Array(2).fill(['stored', 'stored']));
+    for (const account of [juliet, romeo]) await setAside(perform, account, { upTo: 1 });
     expect([await stored(), await texts()]).toEqual([['late'], ['late']]);
   });
 
@@ -126,7 +126,7 @@ export function sharedContract(perform: Store['perform']): void {
     await open();
     await Promise.all([share('former', { hasEnded: true }), share('present')]);
     expect(await stored()).toEqual(['former', 'present']);
-    for (const account of [juliet, romeo]) await remove(account, { aside });
+    for (const account of [juliet, romeo]) await setAside(perform, account);
     expect([await stored(), await texts()]).toEqual([['present'], ['present']]);
   });
 

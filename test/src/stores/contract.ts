@@ -4,7 +4,6 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Store } from '../../../src/core/store/store.ts';
 import { accountContract, documentContract, textContract } from './contract-accounts.ts';
 import { archiveContract, retentionContract, waitingContract } from './contract-archive.ts';
-import { asideRunsContract } from './contract-aside.ts';
 import { backendContract } from './contract-backend.ts';
 import { conversationContract } from './contract-conversations.ts';
 import { clockContract } from './contract-clock.ts';
@@ -16,7 +15,7 @@ import { eventContract } from './contract-events.ts';
 import { noteContract } from './contract-notes.ts';
 import { roomIndexContract } from './contract-rooms.ts';
 import { sharedContract } from './contract-shared.ts';
-import { asideContract, offlineContract, privacyContract, roomContract, rosterContract } from './contract-lists.ts';
+import { offlineContract, privacyContract, roomContract, rosterContract } from './contract-lists.ts';
 import { contentOf, create, fill, jid, juliet, listing, nothing, record, romeo, roomRecord, verona } from './fixtures.ts';
 import type { Perform } from './fixtures.ts';
 
@@ -41,7 +40,6 @@ export function storeContract(name: string, open: () => Promise<OpenStore>): voi
     keyContract(perform);
     rosterContract(perform);
     offlineContract(perform);
-    asideContract(perform);
     documentContract(perform);
     privacyContract(perform);
     textContract(perform);
@@ -54,7 +52,6 @@ export function storeContract(name: string, open: () => Promise<OpenStore>): voi
     conversationContract(perform as never);
     sharedContract(perform as never);
     inboxContract(perform);
-    asideRunsContract(perform as never);
     clockContract(perform);
     formerIdContract(perform);
     nodeContract(perform);
@@ -79,7 +76,7 @@ function orderContract(perform: Perform): void {
     const lasts = accounts.map((account) => perform({ op: 'account.remove', account }));
     const appended = (await Promise.all(replies)).slice(accounts.length);
     expect(appended).toEqual(appended.map((_, index) => (index < 60 * accounts.length ? 'stored' : 'full')));
-    expect(await Promise.all(counts)).toEqual(accounts.map(() => ({ exists: true, offline: 60, aside: 0 })));
+    expect(await Promise.all(counts)).toEqual(accounts.map(() => ({ exists: true, offline: 60 })));
     expect(await Promise.all(lasts)).toEqual(accounts.map(() => true));
   });
 
@@ -104,7 +101,7 @@ function orderContract(perform: Perform): void {
       perform({ op: 'account.read', account: juliet }),
     ]);
     expect(results.map((result) => (result.status === 'fulfilled' ? result.value : 'rejected')))
-      .toEqual([true, 'stored', 'rejected', 'stored', { exists: true, offline: 2, aside: 0 }]);
+      .toEqual([true, 'stored', 'rejected', 'stored', { exists: true, offline: 2 }]);
   });
 
   test('order: a reply never arrives before the request has been made', async () => {

@@ -3,6 +3,8 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Store } from '../../../src/core/store/store.ts';
+import { intersection, prefix, union } from '../../../machines/inbox/ranges.ts';
+import { behind } from '../../../src/stores/ledger.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { credentials, record } from '../../../properties/conformance/store/records.ts';
 
@@ -25,6 +27,15 @@ export const temporaryDirectory = (): string => mkdtempSync(join(tmpdir(), 'ways
 /** Creates an account. */
 export const create = (perform: Store['perform'], account = juliet): Promise<boolean> =>
   perform({ op: 'account.create', account, credentials: credentials() });
+
+/** Saves that a client without presence, `page`, has received an account's messages up to a position. */
+export async function setAside(perform: Perform, account = juliet, { upTo = Infinity, limit = 9 } = {}): Promise<void> {
+  const { head, open, aside: before } = (await perform({ op: 'inbox.load', account }))!;
+  const aside = union([...before, ...intersection(open, prefix(upTo))]);
+  const ledger = { head, open: intersection(open, behind(upTo)), aside, had: [['page', aside] as const] };
+  const terms = { texts: [], lasting: [], lastingAt: 0, aside: { since: 0, limit } };
+  await perform({ op: 'inbox.save', account, ledger, ...terms });
+}
 
 /** Puts something of every kind into an account. */
 export async function fill(perform: Perform, account = juliet): Promise<void> {
@@ -52,4 +63,4 @@ export async function contentOf(perform: Perform, account = juliet): Promise<unk
 }
 
 /** The content of an account that does not exist. */
-export const nothing = [{ exists: false, offline: 0, aside: 0 }, null, [], [], null, [], [], []];
+export const nothing = [{ exists: false, offline: 0 }, null, [], [], null, [], [], []];

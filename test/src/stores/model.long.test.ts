@@ -9,7 +9,6 @@ import { logHistories } from '../../../properties/conformance/store/histories.ts
 import type { ArchivedMessage } from '../../../src/core/store/archive-operations.ts';
 import { requireContract } from '../../../src/core/store/contract.ts';
 import type { ItemPage } from '../../../src/core/store/node-operations.ts';
-import { isRequired } from '../../../src/core/store/probes.ts';
 import type { Store, StoreOperation, StoreRequest } from '../../../src/core/store/store.ts';
 import { memoryStore } from '../../../src/stores/memory/memory.ts';
 import { isWrite } from '../../../src/stores/operations.ts';
@@ -20,7 +19,7 @@ import { sqliteStore } from '../../../src/stores/sqlite/sqlite.ts';
 import { isWhole } from '../../support/effort.ts';
 import { temporaryDirectory } from './fixtures.ts';
 
-const operations = Object.keys(isWrite).filter(isRequired) as StoreOperation[];
+const operations = Object.keys(isWrite) as StoreOperation[];
 
 /** A store that runs each group at once, in this thread and in memory: many runs in little time. */
 function inThisThread(): Store {
@@ -226,9 +225,17 @@ describe('a store with a fault is found out, by few requests', () => {
         return store.perform(request).then(() => (versions.set(request.account, version), version));
       });
     }],
-    ['forgets what is to be set aside', 'offline.', () => faulty((request, store) => (request.op === 'offline.remove' ? store.perform({ op: request.op, account: request.account, ranges: request.ranges }) : undefined))],
+    ['forgets what is to be set aside', 'aside', () => faulty((request, store) =>
+      (request.op === 'inbox.save' ? store.perform({ ...request, ledger: { ...request.ledger, aside: [] } }) : undefined))],
+    ['forgets who has had it', 'had', () => faulty((request, store) =>
+      (request.op === 'inbox.save' ? store.perform({ ...request, ledger: { ...request.ledger, had: [] } }) : undefined))],
+    ['archives no positions', '', () => faulty((request, store) => (request.op === 'archive.append'
+      ? store.perform({ ...request, entries: request.entries.map((entry) => ({ ...entry, log: undefined as never })) })
+      : undefined))],
     ['lets what is set aside count', '"offline":', () => faulty((request, store) => (request.op === 'account.read'
-      ? store.perform(request).then((reply) => ({ ...reply, offline: reply.offline + (reply.aside ?? 0) })) : undefined))],
+      ? Promise.all([store.perform(request), store.perform({ ...request, op: 'offline.read', after: 0, maxBytes: 1e9 })])
+        .then(([reply, { messages }]) => ({ ...reply, offline: messages.length }))
+      : undefined))],
     ['answers after it was closed', 'after it was closed', () => ({ perform: (each) => memoryStore().perform(each), close: async () => {} })],
   ])('that %s', async (_title, words, open) => {
     const { failure } = await checkStore(open, { runs: 500, seed: 1 });

@@ -11,11 +11,6 @@ const append = (more: object): StoreRequest => ({
   entries: [hers, { ...hers, owner: romeo, peer: juliet, ...more }],
 });
 
-const terms = { at: 1, xml: '', limit: 9, screened: true, aside: { had: ['bot', 'page'], at: 2, since: 0, limit: 9 } };
-const setAside = (more: object): StoreRequest => ({ op: 'offline.append', account: juliet, ...terms, ...more });
-const share = (...accounts: string[]) =>
-  ({ op: 'offline.share', room: verona, name: '7', accounts, ...terms, xml: '<event/>' }) as unknown as StoreRequest;
-
 test.each<[string, StoreRequest, boolean]>([
   ['a message for both sides', append({}), true],
   ['a message with its event', append({ eventJson: '{}' }), true],
@@ -28,14 +23,6 @@ test.each<[string, StoreRequest, boolean]>([
   ['entries with different times', append({ at: 2 }), false],
   ['a message that waits', append({ offline: { limit: Infinity } }), false],
   ['a message with its real sender', append({ sender: juliet }), false],
-  ['an archived message that is set aside', setAside({ archived: 7 }), true],
-  ['the same from a room', setAside({ archived: 7, room: verona }), true],
-  ['the same with a further field', setAside({ archived: 7, countsExempt: true }), false],
-  ['the same with another limit', setAside({ archived: 7, limit: 1 }), false],
-  ['the same, not screened', setAside({ archived: 7, screened: false }), false],
-  ['one with its own text', setAside({ xml: '<message/>' }), false],
-  ['an event that is set aside', share(juliet), true],
-  ['the same for two accounts', share(juliet, romeo), false],
   ['no entry', { op: 'archive.append', entries: [] }, false],
   ['another operation', { op: 'account.read', account: juliet }, false],
 ])('packed request: %s', (_, request, isFlat) => {

@@ -83,10 +83,10 @@ describe('a store that states the contract', () => {
     await expect(starting(passing(passing(lacking(async () => {}))))).rejects.toThrow(names);
   });
 
-  test('is refused if it sets nothing aside, or has no close', async () => {
+  test('is refused if it keeps no ledgers, or has no close', async () => {
     const perform = performOf(memoryStore());
-    const old = ownStore(async (each) => (each.op === 'account.read' ? { exists: false, offline: 0 } : perform(each)));
-    await expect(starting(old)).rejects.toThrow('no valid answer to account.read (no aside).');
+    const old = ownStore(async (each) => (each.op.startsWith('inbox.') ? undefined : perform(each)));
+    await expect(starting(old)).rejects.toThrow('no valid answer to inbox.load, inbox.read, inbox.save.');
     await expect(starting({ contract: 1, perform })).rejects.toThrow('The store lacks close.');
   });
 });

@@ -78,11 +78,12 @@ function summaryOf(described) {
 
 /** @param {Output<'accounts.waiting'>} waiting */
 function waitingOf({ count: unread, setAside, hasMore, oldest }) {
+  const kept = `${hasMore ? 'Over ' : ''}${count(setAside)}`;
   return [
     facts(
-      fact('In the store', `${hasMore ? 'Over ' : ''}${count(unread)}`, 'No client has received these'),
+      fact('In the store', count(unread), 'No client has received these'),
       oldest !== undefined && fact('The oldest', fromNow(oldest), dateOf(oldest)),
-      setAside > 0 && fact('Set aside', count(setAside), 'Only clients without presence have received these'),
+      (setAside > 0 || hasMore) && fact('Set aside', kept, 'Only clients without presence have received these'),
     ),
   ];
 }

@@ -11,6 +11,7 @@ import { openStore } from '../../../../src/server/data/store.ts';
 import { until } from '../../cluster/workers/serving.ts';
 import { create, juliet } from '../../stores/fixtures.ts';
 import { withPostgres } from '../../stores/postgres/suite.ts';
+import { expectStored, storedIn } from '../../../stored/stored-messages.ts';
 import { Connection } from '../../../support/world/connection.ts';
 import { quiet } from '../../../support/world/sockets.ts';
 import { waystate } from '../command-line.ts';
@@ -154,6 +155,10 @@ withPostgres('backups of PostgreSQL', (cluster, open) => {
       expect(kept).not.toEqual([]);
       expect(await cluster.sql(`SELECT ${rows} ORDER BY 1`, 'fresh')).toEqual(kept);
     }
+    const stored = await storedIn((query) => cluster.sql(query, 'old'));
+    expect(stored.flatMap(({ messages }) => messages).filter(({ had }) => had)).not.toEqual([]);
+    const restored = await openStore(configIn(fresh.config), quiet);
+    await expectStored(restored, stored).finally(() => restored.close());
   });
 
   test("a restore beside another machine's server is refused, and so is a backup of the wrong store", async () => {

@@ -24,6 +24,7 @@ import {
   listing,
   romeo,
   roomRecord,
+  setAside,
   temporaryDirectory,
   verona,
 } from '../../stores/fixtures.ts';
@@ -39,12 +40,11 @@ async function fillAll(store: Store): Promise<void> {
   const tybalt = jid('tybalt@capulet.example');
   for (const account of [tybalt, juliet, romeo]) await fill((request) => store.perform(request), account);
   await store.perform({ op: 'account.remove', account: tybalt });
-  await store.perform({
-    op: 'offline.remove',
-    account: romeo,
-    ranges: [{ after: 0, upTo: 1 }],
-    aside: { had: ['orchard'], at: 5, since: 0, limit: 9 },
-  });
+  await setAside((request) => store.perform(request), romeo, { upTo: 1 });
+  // Only the archive has this message.
+  const logged = (position: number) => ({ owner: romeo, peer: juliet, at: 5, xml: '<message/>', log: { position } });
+  await store.perform({ op: 'archive.append', entries: [logged(3)] });
+  await setAside((request) => store.perform(request), romeo, { upTo: 1 });
   await store.perform({ op: 'privacy.write', account: romeo, xml: '<lists/>' });
   await store.perform({ op: 'note.write', shard: 0, owner: romeo, key: '1 0 1', text: '{}' } as never);
   await store.perform({ op: 'room.write', record: roomRecord(verona, 'Mantua'), listing: listing(verona, 'Verona') });
@@ -164,12 +164,6 @@ withPostgres('a server with PostgreSQL', (cluster, open) => {
       { op: 'missed.write', account: juliet, rows: [['k', '{}']] },
       { op: 'offline.append', account: juliet, xml: '<message/>', at: 1, limit: 9, isExempt: true },
       { op: 'offline.share', room: room.room, name: 'n', xml: '<message/>', accounts: [juliet], at: 1, limit: 9 },
-      {
-        op: 'inbox.save',
-        account: juliet,
-        ledger: { head: 0, open: [], aside: [], had: [] },
-        ...{ texts: [], lasting: [], lastingAt: 0, aside: { since: 0, limit: 9 } },
-      },
       { op: 'event.append', owner: juliet, at: 1, json: '{}' },
       { op: 'batch.replace', events: [], batches: [], by: [batch] },
       { op: 'idempotency.claim', account: juliet, key: 'k', digest: 'd', id: 'm', at: 1, since: 0 },
@@ -179,7 +173,7 @@ withPostgres('a server with PostgreSQL', (cluster, open) => {
     const { stdout } = await waystate(['store', 'copy', data, overTcp], { env: { PGPASSWORD: password } });
     expect(stdout).toContain(
       'Copied 2 accounts, 2 roster entries, 6 offline messages, '
-        + '604 archived messages, 2 documents, 2 rooms, 2 nodes and 2 items from',
+        + '605 archived messages, 2 documents, 2 rooms, 2 nodes and 2 items from',
     );
     expect(stdout).toContain(`they stay in ${data}.`);
     expect(await copyStore(cluster.url(), join(data, 'back'))).toMatchObject({ exitCode: 0 });
@@ -191,6 +185,7 @@ withPostgres('a server with PostgreSQL', (cluster, open) => {
       return Promise.all([
         contentOf((request) => store.perform(request)),
         store.perform({ op: 'offline.read', account: juliet, maxBytes: 999 }),
+        store.perform({ op: 'offline.read', account: romeo, maxBytes: 999, after: 0 }),
         store.close(),
       ]);
     };

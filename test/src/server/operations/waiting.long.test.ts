@@ -1,5 +1,7 @@
 /** The count of the messages that wait for an account follows what its clients receive. @module */
 import { expect, test } from 'vitest';
+import { memoryStore } from '../../../../src/stores/memory/memory.ts';
+import { jid, setAside } from '../../stores/fixtures.ts';
 import { chat, drain, temporaryFolder, until } from '../../embedded/embedded.ts';
 import { administered, refusalOf } from './administered.ts';
 
@@ -26,4 +28,15 @@ test.for(['memory', 'SQLite'])('messages are counted until a client with presenc
   await drain(juliet.send('<presence/>'));
   await expect.poll(waiting).toEqual({ count: 0, setAside: 0, hasMore: false });
   expect(await refusalOf(admin.accounts.waiting({ account: 'nobody' }))).toMatch(/^item-not-found/);
+});
+
+test('messages that only the archive has are counted, unless they are set aside and too old', async () => {
+  const [store, owner] = [memoryStore(), jid('juliet@localhost')];
+  const { server, admin } = await administered({ store, offline: { asideDays: 2 } });
+  await server.accounts.create('juliet', 'secret');
+  const times = [5, 3, 1, 0].map((days) => Date.now() - days * 86_400_000);
+  const entries = times.map((at, index) => ({ owner, peer: owner, at, xml: '<message/>', log: { position: index + 1 } }));
+  await store.perform({ op: 'archive.append', entries });
+  await setAside((request) => store.perform(request), owner, { upTo: 3 });
+  expect(await admin.accounts.waiting({ account: 'juliet' })).toMatchObject({ count: 1, setAside: 1, hasMore: false });
 });

@@ -38,7 +38,7 @@ withPostgres('postgres, the connection', (cluster, open) => {
       (await lost).destroy();
       expect(await Promise.all([...group, append(store, 'c')])).toEqual([
         'stored',
-        { exists: true, offline: 1, aside: 0 },
+        { exists: true, offline: 1 },
         'stored',
         'stored',
       ]);

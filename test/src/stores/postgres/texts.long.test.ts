@@ -5,10 +5,8 @@ import type { Store } from '../../../../src/core/store/store.ts';
 import { Connection } from '../../../../src/stores/postgres/connection.ts';
 import { replyOf, sendableOf } from '../../../../src/stores/postgres/procedures.ts';
 import { sharingOn } from '../contract-shared.ts';
-import { juliet, romeo, verona as room } from '../fixtures.ts';
+import { juliet, romeo, setAside, verona as room } from '../fixtures.ts';
 import { withPostgres } from './suite.ts';
-
-const aside = { had: ['page'], at: 1, since: 0, limit: 9 };
 
 withPostgres('postgres, shared texts', (cluster, open) => {
   async function start() {
@@ -89,7 +87,8 @@ withPostgres('postgres, shared texts', (cluster, open) => {
 
   test('the removal of a room reaches a message that is being set aside', async () => {
     const [own, other] = [await start(), await begin()];
-    await other.share('text', { aside });
+    await own.share('text', { accounts: [juliet] });
+    await setAside(other.perform);
     const removal = own.perform({ op: 'room.remove', room });
     await untilBlocked();
     await Promise.all([other.commit(), removal]);

@@ -12,7 +12,7 @@ import type { Store } from '../../../../src/core/store/store.ts';
 type Victim = ChildProcessByStdio<null, Readable, Readable>;
 
 /** @param place a data directory, or the URL of a database */
-export function start(task: 'write' | 'migrate' | 'index', place: string, round = 0): Victim {
+export function start(task: 'write' | 'migrate' | 'index' | 'step', place: string, round = 0): Victim {
   const script = fileURLToPath(new URL('victim.ts', import.meta.url));
   return spawn(process.execPath, [script, task, place, `${round}`], { stdio: ['ignore', 'pipe', 'pipe'] });
 }
@@ -84,7 +84,6 @@ export async function assertKillsLoseNothing(
       expect(await store.perform({ op: 'account.read', account })).toEqual({
         exists: true,
         offline: messages.length,
-        aside: 0,
       });
       const places = messages.map(({ xml }) => xml.split(' ').map(Number) as [number, number]);
       expect(places).toEqual(withoutGaps(places));

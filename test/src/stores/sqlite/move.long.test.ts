@@ -199,6 +199,22 @@ test('move: archives go along, with those who are in them, and one who was known
   });
 });
 
+test('move: a message that waits with its only row in the archive is counted, and goes on waiting', async () => {
+  const entry = (position: number) =>
+    ({ owner: juliet, peer: romeo, at: 1, xml: message('old.example'), log: { position } }) as const;
+  await within(async (store) => {
+    await store.perform({ op: 'archive.append', entries: [entry(2), entry(3)] });
+    const ledger = { head: 2, open: [], aside: [], had: [] };
+    const terms = { texts: [], lasting: [], lastingAt: 0, aside: { since: 0, limit: 9 } };
+    await store.perform({ op: 'inbox.save', account: juliet, ledger, ...terms });
+  });
+  expect(moveDomain({ directory }, 'old.example', 'new.example', false)).toMatchObject({ messages: 1 });
+  const read = { op: 'offline.read', account: jid('juliet@new.example'), maxBytes: Infinity } as const;
+  await within(async (store) =>
+    expect((await store.perform(read)).messages).toMatchObject([{ sequence: 3, xml: message('new.example') }]),
+  );
+});
+
 test('move: nodes of accounts and of services go along, with the addresses that they have, and the names of bookmarks', async () => {
   const service = jid('pubsub.old.example');
   const record = (domain: string): NodeRecord => ({

@@ -2,9 +2,10 @@
  *  @module */
 import { DatabaseSync } from 'node:sqlite';
 import { beforeEach, expect, test } from 'vitest';
+import { rangesOf } from '../../../../src/stores/ledger.ts';
 import { migrate, migrations } from '../../../../src/stores/sqlite/schema.ts';
 import { sqliteOperations } from '../../../../src/stores/sqlite/sqlite-operations.ts';
-import { juliet, verona } from '../fixtures.ts';
+import { juliet, romeo, verona } from '../fixtures.ts';
 import { earlierMessages, invitationKeys, invitationSearch } from '../offline-migration.ts';
 import { largeRoom } from '../room-migration.ts';
 
@@ -49,12 +50,13 @@ test('schema: messages in a file of schema 3 wait as they did, and can be set as
   migrate(database);
   database.exec('PRAGMA foreign_keys = ON');
   const store = sqliteOperations(database);
-  expect(store['account.read']({ account: juliet })).toEqual({ exists: true, offline: 2, aside: 0, guarded: true });
+  expect(store['account.read']({ account: juliet })).toEqual({ exists: true, offline: 2, guarded: true });
   const messages = [{ sequence: 4, at: 10, xml: '<message id="4"/>' }, { sequence: 5, at: 20, xml: '<message id="5"/>' }];
   expect(store['offline.read']({ account: juliet, maxBytes: 99 })).toEqual({ messages, more: false });
-  const ranges = [{ after: 0, upTo: 4 }];
-  store['offline.remove']({ account: juliet, ranges, aside: { had: ['script'], at: 30, since: 0, limit: 9 } });
-  expect(store['account.read']({ account: juliet })).toEqual({ exists: true, offline: 1, aside: 1, guarded: true });
+  const aside = [{ after: 3, upTo: 4 }];
+  const ledger = { head: 4, open: [], aside, had: [['script', aside] as const] };
+  store['inbox.save']({ account: juliet, ledger, texts: [], lasting: [], lastingAt: 0, aside: { since: 0, limit: 9 } });
+  expect(store['account.read']({ account: juliet })).toEqual({ exists: true, offline: 1, guarded: true });
   expect(store['offline.read']({ account: juliet, maxBytes: 99, after: 0 }).messages.map(({ sequence, aside }) => [sequence, aside?.had])).toEqual([[4, ['script']], [5, undefined]]);
   store['offline.append']({ account: juliet, at: 40, xml: '<message id="6"/>', limit: 9, screened: true });
   expect(store['offline.read']({ account: juliet, maxBytes: 99 }).messages.map(({ sequence }) => sequence)).toEqual([5, 6]);
@@ -142,4 +144,23 @@ test('schema: the invitations in a file of schema 16 are found by their room', (
   database.exec(earlierMessages);
   migrate(database);
   expect(sqliteOperations(database)['offline.find'](invitationSearch)).toEqual(invitationKeys);
+});
+
+test('schema: in a file of schema 20 a ledger stays, and an account without one gets it from the table aside', () => {
+  migrate(database, migrations.slice(0, 20));
+  database.exec(`
+    INSERT INTO account (jid, roster_version, offline_sequence) VALUES ('${juliet}', 0, 5), ('${romeo}', 0, 1);
+    INSERT INTO offline (account, sequence, at, xml) SELECT 1, value, 1, '' FROM json_each('[1, 2, 3, 4, 5]');
+    INSERT INTO aside VALUES (1, 1, 11, '["b", "a"]'), (1, 2, 12, '["b"]'), (1, 4, 14, '["c"]');
+    INSERT INTO offline (account, sequence, at, xml, aside_at) VALUES (2, 1, 1, '', 7);
+    INSERT INTO ledger VALUES (2, 1, '[]', '[{"after": 0, "upTo": 1}]', '[]')`);
+  migrate(database);
+  const store = sqliteOperations(database);
+  const at = (...positions: number[]) => rangesOf(positions);
+  const had = Object.entries({ a: at(1), b: at(1, 2), c: at(4) });
+  expect(store['inbox.load']({ account: juliet })).toMatchObject({ head: 5, open: at(3, 5), aside: at(1, 2, 4), had });
+  const times = [juliet, romeo].map((account) =>
+    store['offline.read']({ account, after: 0, maxBytes: 9 }).messages.map(({ aside }) => aside?.at),
+  );
+  expect(times).toEqual([[11, 12, undefined, 14, undefined], [7]]);
 });

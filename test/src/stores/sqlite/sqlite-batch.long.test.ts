@@ -60,7 +60,7 @@ test('batch: one that reads and then writes is not overtaken by another process 
       return reply;
     },
   });
-  expect(overtaken([read, append('1')])).toEqual([{ reply: { exists: true, offline: 0, aside: 0 } }, { reply: 'stored' }]);
+  expect(overtaken([read, append('1')])).toEqual([{ reply: { exists: true, offline: 0 } }, { reply: 'stored' }]);
   other.close();
 });
 
@@ -70,7 +70,7 @@ test('batch: on a full disk no more is answered than is kept, and the rest of th
   const outcomes = kinds([append('1'), append('x'.repeat(1_000_000)), append('3')]);
   expect(outcomes[1]).toBe('error');
   const stored = outcomes.filter((outcome) => outcome === 'stored').length;
-  expect(kinds([read])).toEqual([{ exists: true, offline: stored, aside: 0 }]);
+  expect(kinds([read])).toEqual([{ exists: true, offline: stored }]);
   expect(kinds([append('4')])).toEqual(['stored']);
 });
 
@@ -80,7 +80,7 @@ test('batch: when the commit fails every request fails, and nothing is kept', ()
   reader.exec('BEGIN; SELECT * FROM account');
   expect(kinds([append('1'), read])).toEqual(['error', 'error']);
   reader.exec('COMMIT');
-  expect(kinds([read])).toEqual([{ exists: true, offline: 0, aside: 0 }]);
+  expect(kinds([read])).toEqual([{ exists: true, offline: 0 }]);
   expect(kinds([append('2')])).toEqual(['stored']);
   reader.close();
 });
@@ -110,26 +110,4 @@ test('batch: what another process has changed is not known by heart any more', (
   there([{ op: 'account.remove', account: juliet }]);
   expect(run([archive('6', romeo)])).toEqual([{ reply: ['no-owner'] }]);
   other.close();
-});
-
-const setAside = (xml: string): StoreRequest =>
-  ({ ...append(xml), aside: { had: ['bot'], at: 1, since: 0, limit: 2 } }) as StoreRequest;
-const keptBy = (runner: BatchRunner) => runner([{ op: 'offline.read', account: juliet, after: 0, maxBytes: 99 }]);
-const keeping = (...texts: string[]) => [{ reply: { messages: texts.map((xml) => ({ xml })) } }];
-
-test('batch: a message that was undone does not count against the limit of those set aside', () => {
-  run([create, setAside('1')]);
-  run([setAside('2'), { op: 'document.write', account: romeo, space: '', key: '', xml: '' }]);
-  expect(keptBy(run)).toMatchObject(keeping('1', '2'));
-});
-
-test('batch: nor does one that another process has removed', () => {
-  database.exec('PRAGMA journal_mode = WAL');
-  run([create, setAside('1'), setAside('2')]);
-  const other = new DatabaseSync(join(directory, 'waystate.db'));
-  const ranges = [{ after: 0, upTo: 1 }];
-  batchRunner(other, sqliteOperations(other))([{ op: 'offline.remove', account: juliet, ranges }]);
-  other.close();
-  run([setAside('3')]);
-  expect(keptBy(run)).toMatchObject(keeping('2', '3'));
 });

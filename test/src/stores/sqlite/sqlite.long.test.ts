@@ -123,7 +123,7 @@ describe('sqlite, the file', () => {
       const store = index % 2 === 0 ? server : commandLine;
       await store.perform({ op: index === 0 ? 'account.create' : 'account.read', account: juliet, credentials: { } as never });
     }));
-    expect(await commandLine.perform({ op: 'account.read', account: juliet })).toEqual({ exists: true, offline: 0, aside: 0 });
+    expect(await commandLine.perform({ op: 'account.read', account: juliet })).toEqual({ exists: true, offline: 0 });
     expect(await commandLine.perform({ op: 'account.remove', account: juliet })).toBe(true);
     expect(await server.perform({ op: 'offline.append', account: juliet, at: 1, xml: '', limit: 1 })).toBe('no-account');
   });
@@ -186,7 +186,7 @@ describe('sqlite, the thread', () => {
     const other = new DatabaseSync(join(directory, 'waystate.db'));
     other.exec('BEGIN IMMEDIATE');
     await expect(create((request) => store.perform(request))).rejects.toThrow(/locked/);
-    expect(await store.perform({ op: 'account.read', account: juliet })).toEqual({ exists: false, offline: 0, aside: 0 });
+    expect(await store.perform({ op: 'account.read', account: juliet })).toEqual({ exists: false, offline: 0 });
     other.close();
     expect(await create((request) => store.perform(request))).toBe(true);
   });
@@ -197,7 +197,7 @@ describe('sqlite, the thread', () => {
     await create((request) => store.perform(request), romeo);
     const results = await Promise.allSettled([append(1), append(1.5), append(2)]);
     expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
-    expect(await store.perform({ op: 'account.read', account: romeo })).toEqual({ exists: true, offline: 2, aside: 0 });
+    expect(await store.perform({ op: 'account.read', account: romeo })).toEqual({ exists: true, offline: 2 });
     const { messages } = await store.perform({ op: 'offline.read', account: romeo, maxBytes: Infinity });
     expect(messages.map(({ xml }) => xml)).toEqual(['1', '2']);
   });

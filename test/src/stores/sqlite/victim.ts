@@ -1,10 +1,14 @@
 /** A process to be killed. `write`: it writes to a store without end and tells each acknowledged
  *  write on standard output. `migrate`: it brings a store to a schema of tomorrow and says `half` when
  *  it is half-way. `index`: it says so in the middle of the migration of rooms, and stays there.
+ *  `step`: it stays behind so many statements of the migration to ledgers.
  *  Started by kill.ts. @module */
 import { writeSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { postgresStore } from '../../../../src/stores/postgres.ts';
+import * as postgres from '../../../../src/stores/postgres/schema.ts';
+import { asideInLedgers as inPostgres } from '../../../../src/stores/postgres/schema-offline.ts';
+import { asideInLedgers } from '../../../../src/stores/sqlite/schema-offline.ts';
 import { migrate, migrations } from '../../../../src/stores/sqlite/schema.ts';
 import { databaseFile, pause } from '../../../../src/stores/sqlite/sqlite-database.ts';
 import { sqliteStore } from '../../../../src/stores/sqlite/sqlite.ts';
@@ -82,6 +86,20 @@ function indexRooms(): void {
   migrate(database);
 }
 
+async function migrateSteps(): Promise<void> {
+  const heldBy = (script: string, hold: string): string => script.split(';').toSpliced(Number(round), 0, hold).join(';');
+  if (place.startsWith('postgres:')) {
+    const list = postgres.migrations as string[];
+    list[list.indexOf(inPostgres)] = heldBy(inPostgres, 'SELECT pg_sleep(600)');
+    return void (await postgresStore({ url: place, busyTimeoutMs: 50_000 }));
+  }
+  const database = new DatabaseSync(databaseFile(place));
+  database.function('hold', () => (tell('half'), pause(Infinity), 0));
+  database.exec('PRAGMA cache_size = 1');
+  migrate(database, migrations.with(migrations.indexOf(asideInLedgers), heldBy(asideInLedgers, 'SELECT hold()')));
+}
+
 if (task === 'write') await write();
+else if (task === 'step') await migrateSteps();
 else if (task === 'index') indexRooms();
 else migrateForEver();

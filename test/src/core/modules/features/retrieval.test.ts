@@ -134,7 +134,7 @@ test('a client that purges without looking, to read the archive instead, still g
   stage.broadcast(phone, 0);
   await run.rest();
   expect(stage.messages(phone)).toEqual([`${id} delayed`]);
-  expect(await stage.store.perform({ op: 'account.read', account: JULIET })).toMatchObject({ offline: 0, aside: 0 });
+  expect(await stage.store.perform({ op: 'account.read', account: JULIET })).toMatchObject({ offline: 0 });
 });
 
 test('what one login has removed does not come back when the next removes an older message', async () => {
