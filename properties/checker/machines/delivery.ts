@@ -1,5 +1,5 @@
-/** The delivery to one session, alone: when its transport takes stanzas. Spec: RFC 6120 §13.12, DESIGN D7. Not here: the
- *  stanzas themselves, which the exploration of an account follows. @module */
+/** The delivery to one session, alone: when its transport takes stanzas. Spec: RFC 6120 §13.12, DESIGN D7. Not here:
+ *  the stanzas themselves, which the exploration of an account follows. @module */
 import { checkAlone, due } from './alone.ts';
 
 const statements = {

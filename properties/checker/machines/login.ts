@@ -13,10 +13,11 @@ const statements = {
     'Stanzas are held back exactly while a timer runs: until its end, or the first element other than `<session/>`. '
     + 'Only a `<session/>` that is the first element begins the wait anew (DESIGN D22).',
   'T3 early messages':
-    'What was written before that `<session/>` is written again. What was written before `<enabled/>` is asked for, and '
-    + 'is certain with an acknowledgement or the closing tag. The end of a session ends no doubt (DESIGN D22).',
+    'What was written before that `<session/>` is written again. What was written before `<enabled/>` is asked for, '
+    + 'and is certain with an acknowledgement or the closing tag. The end of a session ends no doubt (DESIGN D22).',
   'early messages are forgotten':
-    'A timer runs exactly while written messages are in doubt. Its end, presence or `<enabled/>` ends that (DESIGN D22).',
+    'A timer runs exactly while written messages are in doubt. Its end, presence or `<enabled/>` ends the doubt '
+    + '(DESIGN D22).',
 } as const;
 
 const occurs = (label: string, event: LoginEvent, may?: Occurrence<Field>['may']): Occurrence<Field> => ({

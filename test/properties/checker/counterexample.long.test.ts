@@ -2,6 +2,7 @@
  *  broken, and that can be taken again. The list of mutants may be older than the machines. @module */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { catalogue } from '../../../machines/catalogue.ts';
 import { counterexampleOf, counterexampleOfControl } from '../../../properties/checker/counterexample.ts';
 import type { Refuted } from '../../../properties/checker/counterexample.ts';
 import { explore } from '../../../properties/checker/explore.ts';
@@ -61,7 +62,8 @@ describe('the list of mutants', () => {
 /** The length of the shortest way on which a listed mutant of today's machine breaks its statement, if there is one. */
 function stepsToday(refuted: Refuted): number | undefined {
   const { mutant, statement } = refuted;
-  if (!mutantNamesOf(entryOf(mutant.split(': ')[0] ?? '')).includes(mutant)) return undefined;
+  const entry = catalogue.find(({ name }) => mutant.startsWith(`${name}: `));
+  if (entry === undefined || !mutantNamesOf(entry).includes(mutant)) return undefined;
   return explore(systemOf(refuted), { until: statement }).broken.get(statement)?.length;
 }
 

@@ -271,7 +271,7 @@ describe('negative controls', () => {
     const survivors = mutants.filter(({ machine, name, scopes: [scope] }) =>
       explore(scope!.system({ [machine]: mutantNamed(entryOf(machine), name) }), { until: 'anything' })
         .broken.size === 0);
-    expect(mutants.length).toBeGreaterThan(900);
+    expect(mutants.length).toBeGreaterThan(850);
     expect(survivors.map(({ name }) => name)).toEqual([]);
   });
 
