@@ -91,6 +91,7 @@ const isWire = (wire: Wire | Readonly<Record<string, Wire>>): wire is Wire => ty
 function pageOf(entry: CatalogueEntry): string {
   const model = modelOf(entry);
   const { name, about, spec, states, transitions } = model;
+  const meanings = [...effectsOf(name)].map(([effect, meaning]) => [`\`${effect}\``, meaning]);
   return lines(
     `# Machine: ${name}`, '',
     generated(machineFile(name)), '',
@@ -103,8 +104,7 @@ function pageOf(entry: CatalogueEntry): string {
     '```mermaid', mermaid(model), '```', '',
     '## States', '',
     table(['State', 'Meaning', 'Section'], states.map(({ id, description, spec: section }) => [`\`${id}\``, description, linked(section)])), '',
-    '## Effects', '',
-    table(['Effect', 'Meaning'], [...effectsOf(name)].map(([effect, meaning]) => [`\`${effect}\``, meaning])), '',
+    ...(meanings.length > 0 ? ['## Effects', '', table(['Effect', 'Meaning'], meanings), ''] : []),
     '## Transitions', '',
     ...(transitions.some(({ isForEmbedding }) => isForEmbedding)
       ? [`The server never takes a transition that is marked *${EMBEDDING_ONLY}*. It is for programs that embed the machine.`, '']
