@@ -13,7 +13,7 @@ import { composedCheck } from '../../properties/checker/scopes.ts';
 import { negativeControls } from '../../properties/checker/variants.ts';
 import { checks } from '../../properties/checker/checks.ts';
 import { clusterTheorems } from '../../properties/simulator/cluster/theorems/all.ts';
-import { provedTheorems } from '../../properties/prove/theorems.ts';
+import { proofs } from '../../properties/prove/proofs.ts';
 import type { Summary } from '../../properties/mutants/run.ts';
 import { statements } from '../../properties/simulator/check.ts';
 import { allTheorems as theorems } from '../../properties/random/theorems.ts';
@@ -54,7 +54,7 @@ export function theoremsData(): TheoremsSheet {
 const plain = (markdown: string): string => markdown.replaceAll(/\[([^\]]*)\]\([^)]*\)/g, '$1').replaceAll('`', '');
 
 function numberedTheorems(): readonly NumberedSheet[] {
-  const names = provedTheorems.map(({ name }) => name);
+  const names = proofs.map(({ name }) => name);
   return numbered.map(({ number, statement, bounds, assumes = '', proved }) => ({
     number,
     statement: plain(statement),

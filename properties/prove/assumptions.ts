@@ -11,6 +11,7 @@ export interface Assumption {
 }
 
 const simulation = '`npm run properties`, over random histories of the whole server';
+const accounts = '`npm run explore -- --only account`, and random walks through an account';
 
 export const assumed = {
   tables: {
@@ -51,10 +52,29 @@ export const assumed = {
     check: "none, since clients may do otherwise; a visit then ends too soon, and the room's welcome begins it anew",
   },
   timers: { words: 'A timer that runs goes off.', check: `${simulation}, with a simulated clock` },
+  source: {
+    words:
+      "The formulas that are derived from the source of the log's rules do what that source does. "
+      + '`RangeSet` is a set, and numbers are exact.',
+    check: '`test/properties/prove/log-formulas.long.test.ts`, in samples; `test/machines/inbox/range-set.test.ts`',
+  },
   messages: {
     words:
-      'Each message has a machine of its own. The core carries out its effects, and tells it only what can happen: '
-      + 'the receipt or loss of an open copy, the reply to a request, a turn that was ordered.',
-    check: simulation,
+      "Only the ledger's methods take a position out of its sets. Their callers report only what has happened: a "
+      + 'receipt, the loss of a text, or that no session is left. They set aside no message that is never stored.',
+    check: accounts,
+  },
+  settled: {
+    words:
+      '`settle` ends each step of a log. A change of a session or its privacy list asks it for a new choice, and a '
+      + 'text that enters memory is offered. Nothing else lowers the head or moves a horizon, and a reader ends only '
+      + 'with its session.',
+    check: accounts,
+  },
+  hidden: {
+    words:
+      'A session that has noted a stored text as not for it (`hidden`) could not take that anyway. The proofs cover '
+      + 'only messages without such a note.',
+    check: accounts,
   },
 } as const satisfies Readonly<Record<string, Assumption>>;

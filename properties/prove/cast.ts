@@ -1,4 +1,4 @@
-/** The words for the steps of a proof, whose resource, message or visit is Juliet's. @module */
+/** The words for the steps of a proof, whose resource or visit is Juliet's. @module */
 import type { Cast } from '../checker/story/telling.ts';
 
 /** The owner of all machines in the steps of a proof. */

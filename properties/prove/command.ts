@@ -1,6 +1,6 @@
 /** The options and the output of `npm run prove`. Not here: what it says when it can't run (../commands/prove.ts).
  *  @module */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeTrace } from '../../src/core/traces/trace.ts';
 import type { Trace } from '../../src/core/traces/trace.ts';
@@ -13,12 +13,15 @@ import type { Explanation } from './explanation.ts';
 import { failingTrace } from './failing-trace.ts';
 import { prove } from './induction.ts';
 import type { Failing, Proof } from './induction.ts';
+import { logTheorems, proveOfLog } from './log/theorems.ts';
+import type { LogTheorem } from './log/theorems.ts';
+import { proofs } from './proofs.ts';
 import { MOST_ROOMS, dependenceOfRooms } from './rooms.ts';
 import { runTo } from './runs.ts';
 import { remembering, startSolver } from './solver.ts';
 import type { Solver } from './solver.ts';
 import { readable } from './terms.ts';
-import { assumptionsOf, provedTheorems } from './theorems.ts';
+import { provedTheorems } from './theorems.ts';
 import type { ProvedTheorem } from './theorems.ts';
 import { trialTrace } from './trial-trace.ts';
 import { wrongServer } from './wrong.ts';
@@ -26,9 +29,9 @@ import type { WrongServer } from './wrong.ts';
 
 const { values } = readCommandLine({
   name: 'prove',
-  about: 'Proves theorems by induction over the machines, and lists what the proofs assume.',
+  about: "Proves theorems of the machines and of an account's log, and lists what the proofs assume.",
   options: {
-    theorem: { type: 'string', value: 'NAME', choices: provedTheorems.map(({ name }) => name), about: 'prove one' },
+    theorem: { type: 'string', value: 'NAME', choices: proofs.map(({ name }) => name), about: 'prove one' },
     wrong: { type: 'string', value: 'NAME', about: 'try the proofs with a wrong server, such as no-drain' },
     traces: { type: 'string', value: 'DIR', default: 'traces', about: 'where a failing step is saved' },
     json: { type: 'string', value: 'FILE', about: 'write a summary' },
@@ -38,7 +41,8 @@ const { values } = readCommandLine({
 /** A row of the file that `--json` writes. */
 interface Outcome extends Partial<Explanation> {
   readonly name: string;
-  readonly ways: number;
+  /** How many kinds of steps an induction has looked at. */
+  readonly ways?: number;
   readonly proved: boolean;
   /** A run from the start breaks the theorem. Without one, it may hold although it is not proved. */
   readonly refuted?: boolean;
@@ -88,6 +92,21 @@ async function tryToProve(ask: Solver, theorem: ProvedTheorem, wrong: WrongServe
   summary.push({ name, ways, proved, ...told });
 }
 
+const read = (file: string): string => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
+
+/** The same for a theorem of the log. Its failure is a state, and no step that a trace could show. */
+async function tryToProveOfLog(ask: Solver, theorem: LogTheorem, wrong: WrongServer | undefined): Promise<void> {
+  const [{ name, statement }, taken] = [theorem, clock()];
+  console.log(`\n${name}: ${statement}`);
+  const done = (words: string): void => console.log(`  holds   ${words}   (${taken()})`);
+  const failed = await proveOfLog(ask, theorem, { ...wrong, read }, done);
+  console.log(failed === undefined ? '  proved' : `  FAILED  ${failed.words}`);
+  if (failed?.values !== undefined)
+    console.log(`    Not so for these values; all others are false or 0: ${failed.values}`);
+  const told = failed && { failure: `This does not hold: ${failed.words}.`, ...codeDiffers(failed.values) };
+  summary.push({ name, proved: failed === undefined, ...told });
+}
+
 /** Prints the step at which a proof fails, and saves it; a run from the start instead, where there is one. */
 function tell(
   theorem: ProvedTheorem,
@@ -132,10 +151,10 @@ function compareRooms(): string | undefined {
   return dependence;
 }
 
-function printAssumptions(chosen: readonly ProvedTheorem[]): void {
+function printAssumptions(chosen: typeof proofs): void {
   console.log('\nAssumed, and not proved:');
-  for (const assumption of new Set(chosen.flatMap(assumptionsOf))) {
-    const names = chosen.flatMap((each) => (assumptionsOf(each).includes(assumption) ? each.name : []));
+  for (const assumption of new Set(chosen.flatMap(({ assumes }) => assumes))) {
+    const names = chosen.flatMap((each) => (each.assumes.includes(assumption) ? each.name : []));
     console.log(`  ${assumption.words}\n    by: ${names.join(', ')}\n    check: ${assumption.check}`);
   }
 }
@@ -151,17 +170,18 @@ function wrongOf(name: string): WrongServer {
 
 /** Tries the proofs that the command line asks for, and says whether all succeed. */
 export async function run(): Promise<boolean> {
-  const chosen = provedTheorems.filter(({ name }) => values.theorem === undefined || name === values.theorem);
+  const isChosen = ({ name }: { readonly name: string }): boolean => (values.theorem ?? name) === name;
+  const [chosen, ofLog] = [provedTheorems.filter(isChosen), logTheorems.filter(isChosen)];
   const wrong = values.wrong === undefined ? undefined : wrongOf(values.wrong);
   if (wrong !== undefined) console.log(`${wrong.name}: ${wrong.about}`);
   const ask = remembering(await startSolver());
-  for (const [done, theorem] of chosen.entries()) {
+  for (const [done, theorem] of [...chosen, ...ofLog].entries()) {
     // The inspector, which has forked this process, shows that.
-    process.send?.({ done, all: chosen.length });
-    await tryToProve(ask, theorem, wrong);
+    process.send?.({ done, all: chosen.length + ofLog.length });
+    await ('claims' in theorem ? tryToProveOfLog(ask, theorem, wrong) : tryToProve(ask, theorem, wrong));
   }
   // A proof for one room says nothing about a composition that treats rooms differently.
-  const isComposed = ({ isAboutMessage, isAboutVisit }: ProvedTheorem): boolean => !isAboutMessage && !isAboutVisit;
+  const isComposed = ({ isAboutVisit }: ProvedTheorem): boolean => !isAboutVisit;
   const dependence = chosen.some(isComposed) ? compareRooms() : undefined;
   if (dependence !== undefined) {
     const failure = 'The composition does not treat each room as if it were the only one.';
@@ -172,8 +192,8 @@ export async function run(): Promise<boolean> {
   const failed = summary.filter(({ proved }) => !proved).length;
   if (failed > 0) console.log(`\n${failed} can't be proved`);
   else {
-    printAssumptions(chosen);
-    console.log('\nProved for any number of steps of one resource or message.');
+    printAssumptions(proofs.filter(isChosen));
+    console.log('\nProved for any number of steps of one resource or log.');
     console.log('For any number of users, rooms and messages, that holds as far as the assumptions above do.');
   }
   if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(summary, null, 1)}\n`);

@@ -23,6 +23,9 @@ const operators: Readonly<Record<string, (parts: number[]) => Constant>> = {
   distinct: ([one, other]) => one !== other,
   '+': (parts) => parts.reduce((sum, part) => sum + part),
   '-': (parts) => (parts.length === 1 ? [0, ...parts] : parts).reduce((rest, part) => rest - part),
+  '/': (parts) => parts.reduce((rest, part) => rest / part),
+  to_int: ([part = 0]) => Math.floor(part),
+  to_real: ([part = 0]) => part,
   '<': (parts) => isAscending(parts, (one, next) => one < next),
   '<=': (parts) => isAscending(parts, (one, next) => one <= next),
   '>': (parts) => isAscending(parts, (one, next) => one > next),
@@ -31,7 +34,7 @@ const operators: Readonly<Record<string, (parts: number[]) => Constant>> = {
 
 function compile(term: Term): Evaluation {
   if (typeof term === 'string') {
-    const literal = term === 'true' || (term !== 'false' && (/^\d+$/.test(term) ? Number(term) : term));
+    const literal = term === 'true' || (term !== 'false' && (/^[\d.]+$/.test(term) ? Number(term) : term));
     return (values) => values[term] ?? literal;
   }
   const [operator, parts] = [operators[String(term[0])], term.slice(1).map(compile)];

@@ -14,15 +14,14 @@ import type { Failing, Proof, Values } from './induction.ts';
  *  @example
  *  writeFileSync(file, encodeTrace(failingTrace(theorem, failing))); */
 export function failingTrace(theorem: Proof['theorem'], failing: Failing, fault?: string): Trace {
-  const { name, isAboutMessage } = theorem;
-  const [subject, begins] = isAboutMessage ? ['a message', 'is accepted'] : ['a resource', 'is bound'];
+  const { name } = theorem;
   const { part, label, before, after, broken } = failing;
   const first = label === undefined ? after : before;
   const otherwise = part === 'implied' ? `The invariant doesn't imply ${name}.` : "The proof can't follow this step.";
   const why = broken.length === 0 ? otherwise : `Not so afterwards: ${broken.join(' ')}`;
   const begin: TraceStep = {
     step: 1,
-    label: `${subject} ${part === 'initially' ? begins : 'is in a state that the invariant allows'}`,
+    label: `a resource ${part === 'initially' ? 'is bound' : 'is in a state that the invariant allows'}`,
     note: noteOf(first),
     transitions: [],
     shown: [],

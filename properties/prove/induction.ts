@@ -1,11 +1,9 @@
 /** A proof by induction: an invariant holds at first, every step preserves it, and the theorem follows from it. The
  *  solver looks for a state and a step for which that is not so; when there is none, the theorem holds for any number
- *  of steps. Not here: what can happen (resource.ts, visit.ts, message.ts), what must hold (theorems.ts).
- *  @module */
+ *  of steps. Not here: what can happen (resource.ts, visit.ts), what must hold (theorems.ts). @module */
 import type { Substitutes } from '../checker/check.ts';
 import type { Variant } from '../checker/generation.ts';
 import type { Taken } from './choices.ts';
-import { AnyMessage } from './message.ts';
 import { AnyResource, causes, sayings } from './resource.ts';
 import type { Room, Way } from './resource.ts';
 import type { Solver } from './solver.ts';
@@ -58,7 +56,6 @@ type System = Pick<AnyResource, 'variables' | 'inputs' | 'states' | 'first' | 'w
 
 /** The systems of which a theorem must hold. */
 function systemsOf(theorem: ProvedTheorem, { variant, substitutes }: Proved): readonly [System, ...System[]] {
-  if (theorem.isAboutMessage) return [new AnyMessage(substitutes)];
   if (theorem.isAboutVisit) return [new AnyVisit(substitutes)];
   const resource = (room: Room): System => new AnyResource(conjunction(theorem), room, variant, substitutes);
   return theorem.isAboutRooms ? [resource('remote'), resource('local')] : [resource('none')];

@@ -1,7 +1,8 @@
-/** The theorems that are proved, and the invariants that they follow from: each in words and as a formula in SMT-LIB
- *  over the variables of one resource (resource.ts), visit (visit.ts) or message (message.ts). A machine's state has
- *  its name, `next.…` is a value after a step, `by.…` what has caused the step, and `said.…` what comes out of it. The
- *  invariants know a state only by its tags. Not here: the proof (induction.ts). @module */
+/** The theorems that are proved by induction, and the invariants that they follow from: each in words and as a formula
+ *  in SMT-LIB over the variables of one resource (resource.ts) or visit (visit.ts). A machine's state has its name,
+ *  `next.…` is a value after a step, `by.…` what has caused the step, and `said.…` what comes out of it. The invariants
+ *  know a state only by its tags. Not here: the proof (induction.ts), the log of an account (log/theorems.ts).
+ *  @module */
 import { stepPresence } from '../../machines/presence.ts';
 import { stepRoute } from '../../machines/route.ts';
 import type { MessageType } from '../../machines/vocabulary.ts';
@@ -15,7 +16,7 @@ import type { Lemma } from './deliveries.ts';
 import { deliveredTypes, someEligible, someChosen } from './deliveries.ts';
 import { isIn, isInBut, isWhere, isWithin } from './states.ts';
 
-/** Something that is so in every state that a resource or a message comes to. */
+/** Something that is so in every state that a resource or a visit comes to. */
 export interface Invariant {
   readonly words: string;
   readonly formula: string;
@@ -34,8 +35,6 @@ export interface ProvedTheorem {
   readonly step?: string;
   /** Whether it is about each room, and not only about the resource. */
   readonly isAboutRooms?: true;
-  /** Whether it is about one message of an inbox (message.ts), and not about a resource. */
-  readonly isAboutMessage?: true;
   /** Whether it is about one visit (visit.ts), and not about a resource. */
   readonly isAboutVisit?: true;
   /** A theorem without which this one is not proved. */
@@ -47,9 +46,8 @@ export interface ProvedTheorem {
 }
 
 /** All that the proof of a theorem takes for granted. */
-export const assumptionsOf = ({ isAboutMessage, assumes }: ProvedTheorem): readonly Assumption[] => [
-  assumed.tables,
-  ...(isAboutMessage ? [assumed.messages] : [assumed.core, assumed.users, assumed.rooms, assumed.claims]),
+export const assumptionsOf = ({ assumes }: ProvedTheorem): readonly Assumption[] => [
+  ...[assumed.tables, assumed.core, assumed.users, assumed.rooms, assumed.claims],
   ...assumes,
 ];
 
@@ -209,82 +207,20 @@ function reachability(eligible?: Variant['eligible']): string {
   );
 }
 
-const inState = (...tags: readonly string[]): string => isIn('inbox', tags);
-const isQueued = isInBut('inbox', 'awaitsTurn', ['lost']);
-const isAside = isInBut('inbox', 'reachedClient', ['received']);
-
-const places: readonly Invariant[] = [
-  { words: 'The machine has an answer to each event.', formula: '(not ignored)' },
-  {
-    words: 'A message has left in exactly four states.',
-    formula: `(= left ${inState('reachedClient', 'stored', 'returned')})`,
-  },
-  {
-    words: 'Until then its state says whether it is being decided about, is held, or waits for the store.',
-    formula:
-      `(=> (not left) (and (= deciding ${inState('accepted')}) (= held ${isQueued}) `
-      + `(= asked ${inState('storing')})))`,
-  },
-  {
-    words: 'The machine counts the open copies, and knows whether a client without presence has received one.',
-    formula:
-      `(=> (not left) (and (= inbox.copies copies) (>= copies 0) (= written ${inState('written')}) `
-      + `(= (> copies 0) ${inState('hasCopies')}) (= seen ${inState('seen')})))`,
-  },
-  {
-    words: 'A message whose copies are all lost has a turn ordered. One that is not yet sent has none.',
-    formula: both(
-      implies(inState('lost'), 'due'),
-      implies(either(inState('accepted', 'storing'), isQueued), not('due')),
-    ),
-  },
-];
-
-const ends: Invariant = {
-  words: 'Each final state has its cause. A message is set aside only after a receipt, and when no copy is open.',
-  formula:
-    `(and (= received ${inState('received')}) (= confirmed ${inState('stored')}) (= refused ${inState('returned')}) `
-    + `(= aside ${isAside}) (=> aside (and seen (= copies 0))))`,
+export const reachesResource: ProvedTheorem = {
+  name: 'T1.a',
+  statement:
+    'The tables `whether` and `which` choose a connected resource for a message, whatever presence it has sent. '
+    + 'A negative priority is the only way to opt out.',
+  invariants: [...sessions, ending, priorities],
+  lemmas: [someEligible, someChosen],
+  always: reachability,
+  assumes: [assumed.routes],
 };
-
-/** What is proved of one message of an inbox, over the variables of message.ts (DESIGN D7, D10, D11). */
-const inboxTheorems: readonly ProvedTheorem[] = [
-  {
-    name: 'T3.leaves',
-    statement:
-      'A message leaves the inbox exactly when a client has received it, the store has confirmed it, or it is '
-      + 'returned; never by the loss of a copy alone. If only clients without available presence have received it, '
-      + 'it leaves when one of them becomes available, or with the order to set it aside.',
-    isAboutMessage: true,
-    invariants: [...places, ends],
-    always: () => '(= left (or received confirmed refused (and seen aside)))',
-    assumes: [],
-  },
-  {
-    name: 'T3.somewhere',
-    statement:
-      'Until a message leaves the inbox, it is being decided about, is held, has a turn ordered, has an open copy, '
-      + 'or waits for a reply of the store. Its machine counts exactly the open copies.',
-    isAboutMessage: true,
-    invariants: places,
-    always: () => '(=> (not left) (and (or deciding held due (> copies 0) asked) (= inbox.copies copies)))',
-    assumes: [],
-  },
-];
 
 /** The theorems, in the order of their numbers. */
 export const provedTheorems: readonly ProvedTheorem[] = [
-  {
-    name: 'T1.a',
-    statement:
-      'The tables `whether` and `which` choose a connected resource for a message, whatever presence it has sent. '
-      + 'A negative priority is the only way to opt out. That the message then reaches a client is not proved: '
-      + '`npm run explore -- --only account` checks it within bounds.',
-    invariants: [...sessions, ending, priorities],
-    lemmas: [someEligible, someChosen],
-    always: reachability,
-    assumes: [assumed.routes],
-  },
+  reachesResource,
   {
     name: 'T1.d',
     statement: 'The server processes what a connected resource sends, whatever presence it has sent.',
@@ -359,7 +295,6 @@ export const provedTheorems: readonly ProvedTheorem[] = [
     ),
     assumes: [],
   },
-  ...inboxTheorems,
   {
     name: 'T8',
     statement:

@@ -36,8 +36,8 @@ function transitionsOf({ way, before }: TrialStep): Transition[] {
 
 /** @param fault what is wrong with the server, if that is known */
 export function trialTrace(theorem: ProvedTheorem, { first, steps }: Trial, fault?: string): ToldTrace {
-  const { name, statement, invariants, isAboutMessage, isAboutVisit } = theorem;
-  const label = isAboutMessage ? 'the message is accepted' : isAboutVisit ? 'no visit has begun' : 'the client logs in';
+  const { name, statement, invariants, isAboutVisit } = theorem;
+  const label = isAboutVisit ? 'no visit has begun' : 'the client logs in';
   const begun = machinesIn(first).map(([machine, state]) => ({ machine, of: CLIENT, state }));
   const cast = castOfProof(begun.map(({ machine }) => machine));
   const later = steps.map((step, index): TraceStep => {

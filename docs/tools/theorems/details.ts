@@ -5,7 +5,7 @@ import { listOf } from '../../../properties/simulator/cluster/plan.ts';
 import { disturbances, programmes } from '../../../properties/simulator/cluster/programmes.ts';
 import { models } from '../../../properties/models/all.ts';
 import { assumed } from '../../../properties/prove/assumptions.ts';
-import { assumptionsOf, provedTheorems } from '../../../properties/prove/theorems.ts';
+import { proofs as proved } from '../../../properties/prove/proofs.ts';
 import { bounds } from '../../../properties/simulator/bounds.ts';
 import { statements } from '../../../properties/simulator/check.ts';
 import { skips } from '../../../properties/simulator/skips.ts';
@@ -50,14 +50,14 @@ export const countsOf = (counts: Readonly<Record<string, number>>): string =>
 
 /** The assumptions of the proofs, by their short names. */
 export const assumptions: readonly Entry[] = Object.entries(assumed).map(([name, assumption]) => {
-  const numbers = provedTheorems.flatMap((each) => (assumptionsOf(each).includes(assumption) ? each.name : []));
+  const numbers = proved.flatMap((each) => (each.assumes.includes(assumption) ? each.name : []));
   return { name, text: assumption.words, numbers, facts: { of: numbers.join(', '), check: assumption.check } };
 });
 
 const proofs: Section = {
   name: 'proofs',
-  about: '`npm run prove`, for any number of steps of one resource or message.',
-  entries: provedTheorems.map(({ name, statement }) => ({ name, text: statement, numbers: [name] })),
+  about: '`npm run prove`, for any number of steps of one resource or log.',
+  entries: proved.map(({ name, statement }) => ({ name, text: statement, numbers: [name] })),
 };
 
 const guarantees: Section = {

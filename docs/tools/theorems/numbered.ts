@@ -26,7 +26,7 @@ export const numbered: readonly Numbered[] = [
       + '[T1.f](checks.md#every-order-of-an-accounts-events).',
     bounds: 'two users with two resources each in every order; three users and two servers at random',
     ofCore: ['presence does not decide', 'a connected resource is reached'],
-    proved: 'T1.a (only the choice of recipients), T1.d',
+    proved: 'T1.a, T1.d, T1.e (who may take a message, and not that it is written)',
   },
   {
     number: 'T2',

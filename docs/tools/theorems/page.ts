@@ -74,7 +74,7 @@ and counts, and the wrong servers that they refute. It runs no check.
 
 ## Proved
 
-A proved statement holds for any number of steps of one resource or message. For any number of users, rooms and messages
+A proved statement holds for any number of steps of one resource or log. For any number of users, rooms and messages
 it holds as far as its assumptions do:
 
 ${assumptions.map(({ name, text, facts }) => wrap(`\`${name}\`: ${text} Check: ${facts?.['check']}.`, '- ', '  ')).join('\n')}

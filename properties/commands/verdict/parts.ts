@@ -11,7 +11,7 @@ import { accountChecks } from '../../checker/account/check.ts';
 import type { Check } from '../../checker/check.ts';
 import { checks } from '../../checker/checks.ts';
 import { GUARANTEE_HISTORIES } from '../../guarantees/spawn.ts';
-import { provedTheorems } from '../../prove/theorems.ts';
+import { proofs as proved } from '../../prove/proofs.ts';
 import { Counts } from '../../simulator/coverage/counts.ts';
 import { areasOf } from '../../simulator/coverage/functions.ts';
 import { gapsOf } from '../../simulator/coverage/report.ts';
@@ -153,7 +153,7 @@ async function runEarlyTests(): Promise<Outcome> {
 
 async function prove({ traces }: PartOptions, signal: AbortSignal): Promise<Outcome> {
   const output = await failureOf('commands/prove.ts', ['--traces', traces], signal);
-  const statements = provedTheorems.map(({ name }) => name);
+  const statements = proved.map(({ name }) => name);
   if (output === undefined) return { extent: `${statements.length} statements`, statements };
   const first = output.split('\n\n').find((proof) => proof.includes('FAILED')) ?? output;
   return { failure: `${first}\n  again: npm run prove` };

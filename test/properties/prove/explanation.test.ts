@@ -20,7 +20,7 @@ test('the edited machine is named, although only another one changes its state',
   });
 });
 
-test.each(['inbox', undefined])('with %s saved last, no machine is blamed, and all transitions are given', (edited) => {
+test.each(['stall', undefined])('with %s saved last, no machine is blamed, and all transitions are given', (edited) => {
   const { machine, failure } = explanationOf(failing, edited);
   expect([machine, failure]).toEqual([undefined, expect.stringContaining(`(${visit}; ${route})`)]);
 });

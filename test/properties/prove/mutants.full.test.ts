@@ -95,20 +95,4 @@ describe("what is wrong can't be proved", () => {
     expect(mutants.length).toBeGreaterThan(5);
     expect(missed).toEqual([]);
   }, 600_000);
-
-  test('no mutant of the inbox that lets a message leave, or stay, against the bounded check', async () => {
-    const theorem = theoremOf('T3.leaves') ?? expect.fail('no theorem');
-    const isOfLeaving = (killer: unknown): boolean => statements[Number(killer)]?.[1].startsWith('T3 leaves') === true;
-    const mutants = Object.entries(machines['inbox'] ?? {}).flatMap(([where, all]) =>
-      all
-        .filter(([operator, , , ...killers]) => !operator.startsWith('negate') && killers.some(isOfLeaving))
-        .map(([operator]) => `inbox: ${where}: ${operator}`),
-    );
-    const missed: string[] = [];
-    const names = mutantNamesOf(entryOf('inbox'));
-    for (const mutant of mutants.filter((each) => names.includes(each)))
-      if (await isMissed(theorem, mutant)) missed.push(mutant);
-    expect(mutants.length).toBeGreaterThan(200);
-    expect(missed).toEqual([]);
-  }, 600_000);
 });

@@ -54,20 +54,6 @@ describe('a proof that fails', () => {
     expect(wrong.runTo(theorem)?.steps.at(-1)?.broken).toContain(theorem);
   });
 
-  test.each([
-    ['T3.leaves', 'sent on copy.lost #1: retarget to received', 'a copy is lost'],
-    ['T3.leaves', 'seen on copy.lost #1: drop setAside', 'a copy is lost'],
-    ['T3.leaves', 'storing on store.refused: retarget to stored', 'the store refuses it'],
-    ['T3.somewhere', 'sent on copy.lost #1: drop requeue', 'a copy is lost'],
-    ['T3.somewhere', 'sent on copy.lost #2: drop noteSettled', 'a copy is lost'],
-    ['T3.somewhere', 'lost on turn.begun: drop decideAgain', 'its next turn comes'],
-  ])("%s can't be proved for the inbox with %s, and a run from the start shows why", async (name, fault, label) => {
-    const wrong = wrongServer(`inbox: ${fault}`);
-    const { failing } = await prove(ask, theoremNamed(name), wrong);
-    expect(failing).toMatchObject({ part: 'preserved', label });
-    expect(wrong.runTo(name)?.steps.at(-1)?.broken).toContainEqual(expect.stringMatching(/^T3/));
-  });
-
   test('the step at which a proof fails is a trace: a state that the invariant allows, and what it comes to', async () => {
     const theorem = theoremNamed('T2.a');
     const { failing } = await prove(ask, theorem, wrongServer('openfire-4.6.0-route-removed-on-unavailable'));
@@ -93,7 +79,7 @@ describe('a proof that fails', () => {
 
 describe('the formulas say what the machines do', () => {
   const machines = catalogue.filter(({ name }) =>
-    ['stream', 'session', 'presence', 'directed-presence', 'visit', 'route', 'inbox'].includes(name),
+    ['stream', 'session', 'presence', 'directed-presence', 'visit', 'route'].includes(name),
   );
 
   /** Any context of a machine: small numbers, and whether an object is there. */

@@ -29,7 +29,7 @@ describe('the proofs are about what happens', () => {
     const invariant = `(and ${[
       ...new Set(
         provedTheorems
-          .filter(({ isAboutMessage, isAboutVisit }) => !isAboutMessage && !isAboutVisit)
+          .filter(({ isAboutVisit }) => !isAboutVisit)
           .flatMap(({ invariants }) => invariants.map(({ formula }) => formula)),
       ),
     ].join(' ')})`;

@@ -40,7 +40,7 @@ test('a run goes on behind the broken invariant, until the theorem is broken', a
 test.for(provedTheorems.filter(({ restsOn }) => !restsOn))(
   'with an invariant that a run breaks, $name is not proved, and no run refutes it',
   async (theorem) => {
-    const counter = theorem.isAboutMessage ? 'copies' : theorem.isAboutVisit ? 'visits' : 'others';
+    const counter = theorem.isAboutVisit ? 'visits' : 'others';
     const invariants = [...theorem.invariants, { words: 'Nothing happens.', formula: `(= ${counter} 0)` }];
     expect(await runOf({ ...theorem, invariants })).toBeUndefined();
   },

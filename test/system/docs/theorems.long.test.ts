@@ -11,7 +11,7 @@ import { detailsOf } from '../../../docs/tools/theorems/show.ts';
 import packageFile from '../../../package.json' with { type: 'json' };
 import { fingerprintOf, measuredAt } from '../../../properties/support/fingerprint.ts';
 import { models } from '../../../properties/models/all.ts';
-import { provedTheorems } from '../../../properties/prove/theorems.ts';
+import { proofs } from '../../../properties/prove/proofs.ts';
 import { allTheorems } from '../../../properties/random/theorems.ts';
 
 const sheet = theoremsData();
@@ -19,7 +19,7 @@ const inOneLine = (text: string): string => text.replaceAll(/\s+/g, ' ');
 
 test('the details have every statement, and the bounds of every scope', () => {
   const all = inOneLine(detailsOf(sheet));
-  const statements = [...sheet.groups.flatMap(({ theorems }) => theorems), ...models, ...provedTheorems];
+  const statements = [...sheet.groups.flatMap(({ theorems }) => theorems), ...models, ...proofs];
   const scopes = sheet.groups.flatMap((group) => group.scopes);
   const texts = [...statements.map(({ statement }) => statement), ...scopes.map(({ bounds }) => bounds)];
   expect(texts.filter((text) => !all.includes(inOneLine(text)))).toEqual([]);
