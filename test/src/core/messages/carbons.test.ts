@@ -197,7 +197,8 @@ describe.each([
     laptop.send('<presence/>');
     world.isStoreHeld = false;
     await world.settle();
-    expect(await heard(laptop)).toEqual(['m']);
+    // Only the archive makes its carbon wait.
+    expect(await heard(laptop)).toEqual([hasArchive ? 'm' : 'received m']);
   });
 
   test('a client of negative priority has copies also of what waits for the others (XEP-0280 §6)', async () => {

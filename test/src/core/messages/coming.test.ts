@@ -70,13 +70,13 @@ describe.each([
     expect((await heard(romeo)).filter(isPresence)).toEqual([own()]);
   });
 
-  test('a message for the user goes to the resource that becomes the most available', async () => {
+  test('a message for the user goes to it too, beside the resource that was chosen before', async () => {
     const other = await world.connect('romeo', 'street');
     juliet.send(message('one') + message('two', 'headline'));
     await world.settle();
     await world.releaseStore();
     expect((await heard(romeo)).filter((line) => line.startsWith('message'))).toHaveLength(2);
-    expect(await heard(other)).toEqual([]);
+    expect(await heard(other)).toHaveLength(2);
   });
 
   test('a message for the resource itself waits for nothing', async () => {

@@ -27,7 +27,7 @@ test.each([
   await world.settle();
   if (when === 'after its presence') confirm();
   juliet.close();
-  await world.settle();
+  await world.pass(1_000);
   const account = 'juliet@localhost' as BareJid;
   expect((await world.store.perform({ op: 'offline.read', account, maxBytes: 10_000 })).messages).toHaveLength(left);
   await world.dispose();

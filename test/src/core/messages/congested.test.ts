@@ -69,6 +69,7 @@ const message = (id: string, to = 'juliet@localhost/balcony'): string =>
   `<message from="romeo@localhost/orchard" id="${id}" to="${to}" type="chat"><body>${id}</body></message>`;
 
 test('what was written and has not left the process comes at the next log-in, once and before what has come after it (RFC 6120 §10.1)', async () => {
+  world.stuckStreams.add(stream);
   say('1', '2');
   world.feed({ type: 'stream.congested', stream });
   say('3');

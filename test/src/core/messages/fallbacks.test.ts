@@ -49,13 +49,13 @@ describe.each([
     expect(stage.messages(display)).toEqual([sent]);
   });
 
-  test.each([null, 0] as const)('is kept from a later login of that name (presence: %s)', async (presence) => {
+  test.each([null, 0] as const)('goes to a later login, once (presence: %s)', async (presence) => {
     const { run, stage, phone, write } = await start();
-    await write(to, type, content);
+    const sent = await write(to, type, content);
     const later = await stage.logIn(`${JULIET}/display`, { presence });
     await stage.leave(phone, 'cut');
     await run.rest(5_000);
-    expect(stage.messages(later)).toEqual([]);
+    expect(stage.messages(later)).toEqual([sent]);
   });
 });
 
@@ -69,12 +69,12 @@ test('an alert goes to the display when only that resumes after a restart', asyn
   expect(stage.messages(display)).toEqual([sent]);
 });
 
-test('a later login that ranks higher does not keep an alert from the display', async () => {
+test('a later login that ranks higher gets an alert in place of the display', async () => {
   const { stage, display, phone, write } = await start();
   const sent = await write(JULIET, 'headline', '<body>wet</body>');
-  await stage.logIn(`${JULIET}/desk`, { presence: 0 });
+  const desk = await stage.logIn(`${JULIET}/desk`, { presence: 0 });
   await stage.leave(phone, 'cut');
-  expect(stage.messages(display)).toEqual([sent]);
+  expect([stage.messages(desk), stage.messages(display)]).toEqual([[sent], []]);
 });
 
 test.each([

@@ -65,7 +65,7 @@ async function fire(timers: RegExp): Promise<void> {
 
 const endSleepingSessions = () => fire(/session \d+$/);
 async function updateNotes(): Promise<void> {
-  for (let round = 0; round < 2; round += 1) await fire(/unreceived$/);
+  for (let round = 0; round < 2; round += 1) await fire(/unreceived$|saveDelay /);
 }
 
 afterEach(() => world.dispose());
@@ -155,14 +155,14 @@ describe.each([
       expect(await heard(desk)).toEqual(['1']);
     });
 
-    test('a later client gets nothing that it has opted out of, or that is not for later', async () => {
+    test('a later client gets nothing while it has opted out, and then also what is never stored', async () => {
       await begin(config);
       await sleepingPhone();
       await write(bare, 'secret', '<no-store xmlns="urn:xmpp:hints"/>');
       await write(bare, 'text');
       const desk = await logIn('desk', available(-1));
       expect(await heard(desk)).toEqual([]);
-      expect(await heard(await send(desk, available()))).toEqual(['text']);
+      expect(await heard(await send(desk, available()))).toEqual(['secret', 'text']);
     });
 
     test('a message whose second copy is lost too is stored once', async () => {
@@ -277,10 +277,10 @@ test('a message that waits behind the stored ones of a sleeping phone goes to a 
   for (const name of ['juliet', 'romeo']) await world.account(name);
   romeo = await world.connect('romeo', 'orchard');
   // Two pages, of which the phone confirms none.
-  for (const id of ['1', '2']) await write(bare, id, `<subject>${'x'.repeat(200_000)}</subject>`);
+  for (const id of ['0', '1', '2']) await write(bare, id, `<subject>${'x'.repeat(200_000)}</subject>`);
   await sleepingPhone();
   await write(full, '3');
   await write(bare, '4');
   expect(world.core.census().held).toBe(2);
-  expect(await heard(await logIn('desk', available()))).toEqual(['1', '2', '3', '4']);
+  expect(await heard(await logIn('desk', available()))).toEqual(['0', '1', '2', '3', '4']);
 });

@@ -53,7 +53,7 @@ describe('messages that only a script has had', () => {
     await begin();
     world.now += 100 * DAY;
     say('live');
-    await world.settle();
+    await world.pass(31_000);
     world.now += days * DAY;
     expect(await inTheMorning()).toEqual(expected);
   });
@@ -77,60 +77,31 @@ describe('messages that only a script has had', () => {
     expect(await inTheMorning()).toEqual([]);
   });
 
-  test.each([
-    { what: 'is lost before their turn comes', acts: ['drop', 'read'], expected: ['stored', 'before', 'live'] },
-    { what: 'has had them', acts: ['read', 'read', 'wait', 'drop'], expected: ['stored', 'before'] },
-  ])('and that wait behind what is stored for another one, which $what, are for the next session under its name if it had none', async ({ acts, expected }) => {
-    const inner = memoryStore();
-    const reads: (() => void)[] = [];
-    let isHeld = false;
-    const store: Store = { close: () => inner.close(), perform: async (request) => {
-      if (request.op === 'offline.read' && isHeld) await new Promise<void>((resolve) => void reads.push(resolve));
-      return inner.perform(request);
-    } };
-    const turn = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve));
-    const script = await begin({}, store);
-    say('before');
-    expect(await heard(script)).toEqual(['stored', 'before']);
-    const other = await world.connect('juliet', 'other');
-    isHeld = true;
-    say('live');
-    for (const act of acts) {
-      await turn();
-      if (act === 'read') reads.shift()?.();
-      else if (act === 'drop') other.drop();
-    }
-    isHeld = false;
-    const again = await world.connect('juliet', 'other');
-    again.send('<presence/>');
-    expect(await heard(again)).toEqual(expected);
-  });
-
   test('are delivered also when the store fails to keep them', async () => {
     const inner = memoryStore();
     const script = await begin({}, { perform: (request) => ('aside' in request ? Promise.reject(new Error('the disk is full')) : inner.perform(request)), close: () => inner.close() });
     say('live', 'on');
     expect(await heard(script)).toEqual(['stored', 'live', 'on']);
     expect(await heard(romeo)).toEqual([]);
-    expect(await inTheMorning()).toEqual(['stored']);
+    expect(await inTheMorning()).toEqual(['stored', 'live', 'on']);
   });
 });
 
 describe('a store that can be read and not written, as on a full disk', () => {
-  /** Removals that were asked for. */
-  let removals: number;
+  /** Saves that were asked for. */
+  let saves: number;
   let isFull: boolean;
   const body = 'x'.repeat(100_000);
 
   beforeEach(async () => {
-    removals = 0;
+    saves = 0;
     isFull = false;
     const store = memoryStore();
     world = new InProcess({
       store: {
         perform: (request) => {
-          if (request.op === 'offline.remove') removals += 1;
-          return isFull && request.op === 'offline.remove' ? Promise.reject(new Error('the disk is full')) : store.perform(request);
+          if (request.op === 'inbox.save') saves += 1;
+          return isFull && request.op === 'inbox.save' ? Promise.reject(new Error('the disk is full')) : store.perform(request);
         },
         close: () => store.close(),
       },
@@ -147,18 +118,17 @@ describe('a store that can be read and not written, as on a full disk', () => {
     const juliet = await world.connect('juliet', 'balcony');
     juliet.send('<presence/>');
     await world.settle();
-    const atFirst = removals;
+    const atFirst = saves;
     for (let n = 0; n < 50; n += 1) {
       romeo.send(`<message id="live ${n}" to="juliet@localhost" type="chat"><body>${n}</body></message>`);
       await world.settle();
     }
     expect(await heard(juliet)).toEqual([...Array.from({ length: 10 }, (_, n) => `stored ${n}`), ...Array.from({ length: 50 }, (_, n) => `live ${n}`)]);
-    expect(removals).toBe(atFirst);
+    expect(saves).toBe(atFirst);
     isFull = false;
-    world.now += 10_000;
     romeo.send('<message id="last" to="juliet@localhost" type="chat"><body>last</body></message>');
-    await world.settle();
-    expect(removals).toBeGreaterThan(atFirst);
+    await world.pass(1_000);
+    expect(saves).toBeGreaterThan(atFirst);
     const other = await world.connect('juliet', 'chamber');
     other.send('<presence/>');
     expect(await heard(other)).toEqual([]);

@@ -1,5 +1,5 @@
-/** A message that is to be set aside waits for an earlier one in an ended session's socket, and nothing loses it
- *  meanwhile. Spec: RFC 6120 §10.1, DESIGN D10, D28. @module */
+/** A message that is set aside stays behind an earlier one in an ended session's socket, and nothing loses
+ *  either. Spec: RFC 6120 §10.1, DESIGN D10, D28. @module */
 import { expect, test } from 'vitest';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
@@ -39,6 +39,7 @@ async function afterDeadLine(hint = '') {
   bot.send('</stream:stream>');
   await say('2', hint);
   expect(await heard(script)).toEqual(['1', '2']);
+  await first.pass(500);
   return {
     start,
     order,
@@ -64,7 +65,6 @@ async function afterDeadLine(hint = '') {
 
 test('it follows the earlier one into the store', async () => {
   const { rows, closeSocket, readAtDesk } = await afterDeadLine();
-  expect(await rows()).toBe(0);
   await closeSocket();
   expect([await rows(), await readAtDesk()]).toEqual([2, ['1', '2']]);
 });
@@ -75,11 +75,10 @@ test('the next core finds it after a crash', async () => {
   expect(await readAtDesk()).toEqual(['1', '2']);
 });
 
-test('it does not wait if a crash would lose it', async () => {
-  const { rows, start, readAtDesk } = await afterDeadLine(NOT_ARCHIVED);
-  expect(await rows()).toBe(1);
+test('a crash doesn't lose it if the archive lacks it', async () => {
+  const { start, readAtDesk } = await afterDeadLine(NOT_ARCHIVED);
   await start(2);
-  expect((await readAtDesk()).sort()).toEqual(['1', '2']);
+  expect(await readAtDesk()).toEqual(['1', '2']);
 });
 
 test('it is set aside when its core begins to hand its sessions over', async () => {

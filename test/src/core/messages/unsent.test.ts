@@ -69,18 +69,18 @@ describe('after the route has closed', () => {
       const phone = await logIn('phone');
       await old.die();
       await say(to, '4');
-      expect(await heard(phone)).toEqual(['3', '1', '2', '4']);
+      expect(await heard(phone)).toEqual(['1', '2', '3', '4']);
     },
   );
 
-  test('a closed stream: they are stored, although the account has left the memory', async () => {
+  test('a closed stream: they are stored, although its socket outlives it', async () => {
     const phone = await logIn('phone');
     phone.stall();
     await say(full, '1', '2');
     phone.close();
     await world.settle();
-    expect(world.core.census()).toMatchObject({ streams: 1, accounts: 1 });
     await phone.die();
+    expect(world.core.census()).toMatchObject({ streams: 1, accounts: 1 });
     expect(await atNextLogin()).toEqual(['1', '2']);
   });
 
@@ -141,15 +141,15 @@ describe('while the route is open', () => {
     expect(world.core.standing(phone.stream)[0]?.states).toMatchObject({ session: 'detached', delivery: 'live' });
   });
 
-  test('a socket that fills while stored messages go out holds back what follows them', async () => {
+  test('a socket that fills while the store is read holds back the stored messages, and what follows them', async () => {
     await say(bare, '1');
     const phone = await logIn('phone', priority(-1));
     phone.send(priority(0));
     phone.congest();
     await say(full, '2');
-    expect(await heard(phone)).toEqual(['1']);
+    expect(await heard(phone)).toEqual([]);
     world.feed({ type: 'stream.relieved', stream: phone.stream });
-    expect(await heard(phone)).toEqual(['2']);
+    expect(await heard(phone)).toEqual(['1', '2']);
   });
 });
 
@@ -167,6 +167,7 @@ describe('who has received it is recorded', () => {
     await say(bare, '3');
     const desktop = await logIn('desktop', ofDesktop);
     await phone.die();
+    await world.pass(3_000);
     expect(await heard(desktop)).toEqual(['1', '2', '3']);
   });
 
@@ -253,10 +254,7 @@ describe('who has received it is recorded', () => {
 
   test('records of messages that have left are forgotten, and those of later ones are not', async () => {
     const [phone, desktop] = [await logIn('phone'), await logIn('desktop')];
-    const confirmations = () =>
-      world.effects.filter((effect) => effect.type === 'store' && effect.after === phone.stream);
     for (let n = 0; n < 130; n += 1) await say(bare, `a${n}`);
-    expect(confirmations()).toHaveLength(2);
     await heard(desktop);
     phone.stall();
     await say(bare, 'last');

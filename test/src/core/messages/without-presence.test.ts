@@ -129,7 +129,7 @@ test.for([1, 262_144])('a new name skips a kept message that lies behind others 
   await world.settle();
   world.now += 1;
   expect(await visit('new')).toBe('2,3');
-  expect(await visit('laptop', '<presence/>')).toBe('2,3,1');
+  expect(await visit('laptop', '<presence/>')).toBe('1,2,3');
 });
 
 describe('the part of a page that was acknowledged', () => {
@@ -222,7 +222,7 @@ test.each([
   ['{ "asideDays": 40 }', 'stored,live'],
 ])('five weeks after a script, with %s, the phone gets "%s"', async (offline, expected) => {
   const { asideTime = 0, keepsStored = false } = coreConfigWith(parseConfig(`{ "offline": ${offline} }`, 'c.json'), {});
-  await begin({ asideTime, keepsStored });
+  await begin({ asideTime, keepsStored, archive: { time: asideTime } });
   await say('stored');
   const script = await logIn('script');
   await say('live');
