@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import written from '../../../../docs/reference/reports/code-mutants.json' with { type: 'json' };
 import generated from '../../../../docs/reference/reports/generated-mutants.json' with { type: 'json' };
 import report from '../../../../docs/reference/reports/mutants.json' with { type: 'json' };
+import { catalogue } from '../../../../machines/catalogue.ts';
 import manifest from '../../../../package.json' with { type: 'json' };
 import { accountChecks } from '../../../../properties/checker/account/check.ts';
 import { omitted, withRuns } from '../../../../src/cli/checkout/check.ts';
@@ -13,10 +14,14 @@ import list from '../../../../docs/reference/reports/mutant-list.json' with { ty
 const explored = [...scopesOf('machines'), ...scopesOf('systems')];
 
 test('a save explores the account, and each check and scope that has found a wrong machine', () => {
-  const finders = [...Object.keys(report.theorems), ...accountChecks.map(({ name }) => name)];
+  // The report may be older than the machines, and so name the checks of one that is gone.
+  const gone = Object.keys(report.machines).filter((machine) => !catalogue.some(({ name }) => name === machine));
+  const isCurrent = (name: string): boolean => !name.split(/[ ,]/).some((word) => gone.includes(word));
+  const finders = [...Object.keys(report.theorems).filter(isCurrent), ...accountChecks.map(({ name }) => name)];
   expect(finders).toContain('delivery alone');
   expect(finders.filter((name) => !explored.some(({ check }) => check.name === name))).toEqual([]);
-  expect(list.scopes.filter((name) => !explored.some(({ scope }) => scope.name === name))).toEqual([]);
+  const scopes = list.scopes.filter(isCurrent);
+  expect(scopes.filter((name) => !explored.some(({ scope }) => scope.name === name))).toEqual([]);
 });
 
 test('the bar names the command of each other finder', () => {
