@@ -117,7 +117,7 @@ export class LogPorts implements Ports {
   }
 
   gaveUp(_: Inbox, positions: RangeSet): void {
-    this.#kernel.observers.onExpiry?.({ account: this.#account.jid, count: positions.size });
+    this.#kernel.observers.onGivenUp?.({ account: this.#account.jid, count: positions.size });
   }
 
   startTimer(subject: Inbox | Reader, timer: InboxTimer | ReaderTimer): void {

@@ -1,7 +1,7 @@
 /** The receipts of a message's copies. A copy is received when its client acknowledges it, or else when its
  *  transport confirms it. Spec: XEP-0198 §4, DESIGN D11; decision 0045. Not here: what follows from a receipt
  *  (machines/inbox/receipts.ts), what a dead socket leaves unconfirmed (congested.ts). @module */
-import { noteSocket } from '../../../machines/account/advance.ts';
+import { noteLog, noteSocket } from '../../../machines/account/advance.ts';
 import type { InboxHost } from '../kernel/delivery-hosts.ts';
 import type { InboxMessage, Parcel } from '../state/parcel.ts';
 import type { Resource } from '../state/resources.ts';
@@ -19,6 +19,12 @@ export function tracked({ push }: Resource, message: InboxMessage, parcel: Parce
 export function confirmWritten(host: InboxHost, session: Resource | undefined, sequence: number): void {
   if (session?.socket !== undefined)
     noteSocket(host, session, { type: 'socket.confirmed', upTo: Math.min(sequence, session.socket.written) });
+}
+
+/** A client has shown that its line lives, so it has read what the kernel took a while ago. */
+export function noteSignOfLife(host: InboxHost, session: Resource | undefined): void {
+  const reader = session?.reader;
+  if (session !== undefined && reader?.aged.size) noteLog(host, session.account, { type: 'element.received', reader });
 }
 
 /** Gets the counts of the transports that don't confirm by themselves, and for which somebody waits. */

@@ -127,6 +127,7 @@ const labels: { readonly [T in Told['type']]: (input: Extract<Told, { type: T }>
   'stream.congested': ({ stream }) => `${stream} does not take what was written`,
   'stream.relieved': ({ stream }) => `${stream} has taken what was written`,
   'stream.confirmed': ({ stream, sequence }) => `the messages for ${stream} have left up to number ${sequence}`,
+  'stream.heard': ({ stream }) => `${stream} has given a sign of life`,
   'stream.blocked': ({ stream }) => `a message for ${stream} can't leave`,
   'stream.unsent': ({ stream, stanzas }) => `${stanzas.length} stanzas for ${stream} have not left`,
   'tls.established': ({ stream }) => `${stream} has TLS`,

@@ -25,6 +25,10 @@ export class Lifecycle extends MachineRunner<TransportMachine> {
     return this.snapshot.hasTag('discarding');
   }
 
+  get awaitsClosingTag(): boolean {
+    return this.snapshot.matches({ ending: 'closed' });
+  }
+
   get isGone(): boolean {
     return this.snapshot.hasTag('gone');
   }

@@ -28,6 +28,7 @@ export interface Metric {
 const counters = {
   waystate_connections_refused_total: ['Connections refused because of a limit.', 'reason'],
   waystate_conversations_forgotten_total: ['Unread conversations that have left a count because of its limit.', ''],
+  waystate_aside_given_up_total: ['Set-aside messages that were given up because of offline.limit.', ''],
   waystate_offline_expired_total: ['Stored messages that were deleted because of offline.days.', ''],
   waystate_elements_received_total: ['First-level elements received from peers.', 'name'],
   waystate_elements_sent_total: ['First-level elements sent to peers.', 'name'],
@@ -86,6 +87,7 @@ export class Metrics {
     this.#monitors = monitors;
     core.observe({
       onFate: ({ fate }) => this.#add('waystate_messages_total', fate),
+      onGivenUp: ({ count }) => this.#add('waystate_aside_given_up_total', '', count),
       onExpiry: ({ count }) => this.#add('waystate_offline_expired_total', '', count),
       onConversationLimit: () => this.#add('waystate_conversations_forgotten_total', ''),
     });

@@ -54,14 +54,14 @@ const friends = people.flatMap((who) => {
 });
 
 test.each<readonly [string, Counts, readonly Act[], Act]>([
-  // The client is silent, so the wait for its next element runs out.
-  ['a login', { inputs: 8, effects: 14, transitions: 8, requests: 1 }, [], connect(juliet)],
-  // Two transitions take a message through the inbox.
-  ['a message to somebody who is there', { inputs: 1, effects: 1, transitions: 2, requests: 0 }, both, message],
+  // The client is silent, so the wait for its next element runs out. The second request loads the ledger.
+  ['a login', { inputs: 9, effects: 16, transitions: 9, requests: 2 }, [], connect(juliet)],
+  // This driver confirms nothing by itself, so a request asks for its count. One timer delays the ledger's save.
+  ['a message to somebody who is there', { inputs: 2, effects: 3, transitions: 2, requests: 1 }, both, message],
   [
     'an acknowledged message',
-    // The request for its acknowledgement and the answer are included.
-    { inputs: 3, effects: 3, transitions: 7, requests: 0 },
+    // The request for its acknowledgement and the answer are included. Without an archive, the text is saved at once.
+    { inputs: 4, effects: 7, transitions: 7, requests: 1 },
     [connect(juliet, true), connect(romeo, true), say(romeo, '<presence/>')],
     message,
   ],
@@ -73,7 +73,7 @@ test.each<readonly [string, Counts, readonly Act[], Act]>([
   ],
   [
     'presence for ten contacts',
-    { inputs: 1, effects: 11, transitions: 1, requests: 0 },
+    { inputs: 1, effects: 11, transitions: 2, requests: 0 },
     [connect(juliet), say(juliet, '<presence/>'), ...friends],
     say(juliet, '<presence><show>away</show></presence>'),
   ],

@@ -91,6 +91,8 @@ export function enterLog(
     return isNew === true ? undefined : settle(kernel, message, to, superfluous);
   }
   [entry.stanza, entry.archived] = [message, isArchiving ? undefined : numberIn(kernel, message, to.bare)];
+  // A notice follows an event that has woken the user already.
+  if (isNotice) [entry.stanza, entry.fate] = [undefined, 'stored'];
   entry.event = eventOriginOf(kernel, message, event);
   if (entry.event !== undefined) eventNotesOf(kernel).entered(account, entry);
   const isTaken = noteLog(kernel, account, { type: 'message.accepted', entry, reach }, (hasRoom) => {

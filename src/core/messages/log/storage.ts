@@ -93,7 +93,11 @@ export function saveLedger(kernel: Kernel, account: Account, save: Save): void {
     lastingAt: kernel.config.keepsStored === false ? kernel.at : NEVER,
     aside: { since: oldestAside(kernel), limit: kernel.config.offlineLimit },
   };
-  kernel.ask({ op: 'inbox.save', ...request }, answer(true), () => {
+  const saved = (count: number): void => {
+    if (count > 0) kernel.observers.onGivenUp?.({ account: account.jid, count });
+    answer(true)();
+  };
+  kernel.ask({ op: 'inbox.save', ...request }, saved, () => {
     answer(false)();
     // On a full disk people go on talking.
     for (const entry of account.log?.unsaved ?? []) (entry as MessageEntry).onSecured?.();

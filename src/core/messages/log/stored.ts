@@ -20,7 +20,7 @@ export function* storeNotice(kernel: Kernel, jid: BareJid, notice: Element): Tas
   yield* untilOpen(kernel, jid) ?? [];
   const account = kernel.accounts.get(jid);
   if (account?.log === undefined) return yield* keepNotice(kernel, jid, notice);
-  yield* deliverToLog(kernel, account, notice, parseJid(jid) as Jid, { isNotice: true }) ?? [];
+  yield* deliverToLog(kernel, account, notice, parseJid(jid) as Jid, { isNotice: true, isAwaited: true }) ?? [];
   return 'stored';
 }
 

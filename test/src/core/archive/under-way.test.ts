@@ -3,7 +3,8 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { BacklogOf } from '../../../../machines/messages/backlog.ts';
+import { PositionQueue } from '../../../../machines/inbox/position-queue.ts';
+import { RangeSet } from '../../../../machines/inbox/range-set.ts';
 import type { Store, StoreRequest } from '../../../../src/core/store/store.ts';
 import { NS } from '../../../../src/core/xml/namespaces.ts';
 import { memoryStore } from '../../../../src/stores/memory/memory.ts';
@@ -134,14 +135,14 @@ test.each([
     const stream = world.core.standing().find(({ jid }) => jid === 'juliet@localhost/balcony')?.stream ?? '';
     world.feed({ type: 'stream.congested', stream });
     const ids: string[] = [];
-    // How often the backlog takes a message in or looks at one is a measure of work that is the same on every machine.
+    // How often the log queues a message or looks at one is a measure of work that is the same on every machine.
     const workFor = async (pairs: number): Promise<number> => {
-      const spies = ['add', 'isFirst'].map((method) => vi.spyOn(BacklogOf.prototype, method as 'add'));
+      const spies = [vi.spyOn(PositionQueue.prototype, 'add'), vi.spyOn(RangeSet.prototype, 'has')];
       for (let n = 0; n < pairs; n += 1) {
         for (const more of ['', hint]) submit(chat(String(ids.push(String(ids.length + 1))), more));
         await world.settle();
       }
-      const work = spies.flatMap(({ mock }) => mock.calls).length;
+      const work = spies.reduce((sum, { mock }) => sum + mock.calls.length, 0);
       for (const spy of spies) spy.mockRestore();
       return work;
     };

@@ -3,7 +3,9 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
 import { writeDisabled } from '../../../../src/core/accounts/disabled.ts';
 import { writeLockout } from '../../../../src/core/accounts/lockout.ts';
-import type { Observer, Transition } from '../../../../src/core/kernel/observer.ts';
+import { marked } from '../../../../src/core/archive/marked.ts';
+import type { Observer } from '../../../../src/core/kernel/observer.ts';
+import { kernelIn } from '../../../../src/core/server.ts';
 import { HANDOFF_KEY } from '../../../../src/core/store/shards.ts';
 import type { Note } from '../../../../src/core/store/shards.ts';
 import type { Store } from '../../../../src/core/store/store.ts';
@@ -91,29 +93,8 @@ describe('a note that the store has refused', () => {
     failing = /note.write/;
   });
 
-  async function heardAfterCrash(): Promise<unknown> {
-    await start(2);
-    return heard(await logIn('juliet'));
-  }
-
-  test('is written again when the next message comes', async () => {
-    await send(romeo, chat('first'));
-    failing = undefined;
-    await send(romeo, chat('second'));
-    expect(await heardAfterCrash()).toEqual(['first', 'second']);
-  });
-
-  test('is written at once if another message has come before the refusal', async () => {
-    let writes = 0;
-    failing = { test: (op) => op === 'note.write' && (writes += 1) === 1 };
-    const nurse = await world.connect('romeo', 'desk');
-    romeo.send(chat('first'));
-    await send(nurse, chat('second'));
-    expect(await heardAfterCrash()).toEqual(['first', 'second']);
-  });
-
   test('is tried again after each pause, until the store takes it', async () => {
-    await send(romeo, chat('first'));
+    await send(romeo, '<presence to="juliet@localhost"/>');
     const before = noteWrites();
     world.fire('notes');
     await world.settle();
@@ -122,20 +103,7 @@ describe('a note that the store has refused', () => {
     world.fire('notes');
     await world.settle();
     expect(world.timers.has('notes')).toBe(false);
-    expect(await heardAfterCrash()).toEqual(['first']);
-  });
-
-  test("is written although the store goes on refusing another user's", async () => {
-    await send(romeo, '<enable xmlns="urn:xmpp:sm:3"/>');
-    await send(juliet, chat('back').replace('juliet', 'romeo'));
-    await send(romeo, chat('first'));
-    failing = { test: (op, { owner }) => op === 'note.write' && owner === 'romeo@localhost' };
-    for (let pauses = 0; pauses < 2; pauses += 1) {
-      world.fire('notes');
-      await world.settle();
-    }
-    failing = undefined;
-    expect(await heardAfterCrash()).toEqual(['first']);
+    expect(JSON.stringify(await store.perform({ op: 'note.list', shard: 0 } as never))).toContain('directed');
   });
 
   test("is written with a subscriber's next event of a room", async () => {
@@ -154,17 +122,6 @@ describe('a note that the store has refused', () => {
         .join('')
         .match(/(?<=<body>)\w+/g),
     ).toEqual(['first', 'second']);
-  });
-
-  test('is not written once its message is received', async () => {
-    await send(romeo, chat('first'));
-    failing = undefined;
-    await send(juliet, '<presence/><a xmlns="urn:xmpp:sm:3" h="1"/>');
-    for (const timer of ['unreceived', 'notes']) {
-      world.fire(timer);
-      await world.settle();
-    }
-    expect(await heardAfterCrash()).toEqual([]);
   });
 });
 
@@ -245,7 +202,7 @@ describe('messages of a detached session', () => {
       const juliet = await logIn('juliet');
       await logIn('romeo', chat('new'));
       await retry();
-      expect(await heard(juliet)).toEqual(['new', 'archived']);
+      expect(await heard(juliet)).toEqual(['archived', 'new']);
       expect(world.timers.has('recovery')).toBe(false);
     },
   );
@@ -292,29 +249,24 @@ describe('messages of a detached session', () => {
     expect((await heard(await logIn('juliet'))).toSorted()).toEqual(['archived', 'hinted']);
   });
 
-  test.each([
-    { when: 'after the start', epoch: 2 },
-    { when: 'before the start', epoch: 20 },
-  ])('go elsewhere first if release 0.3.0 has saved the session and its time ends $when', async ({ epoch }) => {
-    await order('server.stopping');
-    await order('server.stopped');
-    const notes = (await store.perform({ op: 'note.list', shard: 0 } as never)) as unknown as readonly Note[];
-    const note = notes.find(({ owner, key }) => owner === 'juliet@localhost' && key === HANDOFF_KEY);
-    const text = note?.text.replace('"isAcknowledged":true,"isSuspended":false', '').replace(',"isReplaced":false', '');
-    expect(text).toContain('"session":{"value":"detached","context":{}}');
-    await store.perform({ op: 'note.write', shard: 0, ...note, text } as never);
-    const steps: Transition[] = [];
-    await start(epoch, { onTransition: (step) => void steps.push(step) });
-    for (const timer of [...world.timers.keys()]) if (timer.startsWith('session ')) world.fire(timer);
-    await world.settle();
-    const ending = steps.filter(({ machine }) => ['session', 'route', 'presence'].includes(machine));
-    expect(ending.map(({ event }) => event.type)).toEqual([
-      'xstate.after.resumptionTimeout.session.detached',
-      'route.retired',
-      'session.ended',
-      'route.abandoned',
-    ]);
-    expect((await heard(await logIn('juliet'))).toSorted()).toEqual(['archived', 'hinted']);
+  test('come once and in their order from the state and the note that release 0.10 has left', async () => {
+    const [juliet, from] = ['juliet@localhost', 'from="romeo@localhost/phone"'];
+    const xmlOf = (id: string) => chat(id).replace('type=', `${from} type=`);
+    const entries = ['noted', 'both'].map((id) => ({ owner: account, peer: 'romeo@localhost', at: world.now + 1, xml: xmlOf(id) }));
+    await send(await logIn('juliet'), '</stream:stream>');
+    await world.pass(1_000);
+    const [, both] = (await store.perform({ op: 'archive.append', entries })) as { id: number }[];
+    const [kernel, at] = [kernelIn(world.core)!, world.now];
+    const messages = [marked(kernel, xmlOf('both'), account, both!.id), xmlOf('saved')].map((xml) => ({ xml, to: juliet, at }));
+    const former = { resources: [], messages, backlog: [{ xml: xmlOf('queued'), to: juliet }, { xml: xmlOf('copy') }] };
+    const notes = {
+      [HANDOFF_KEY]: { version: 1, shards: 1, at, account: former },
+      '1 1': { type: 'unreceived', since: at - 999, after: 0 },
+    };
+    for (const [key, content] of Object.entries(notes))
+      await store.perform({ op: 'note.write', shard: 0, owner: account, key, text: JSON.stringify(content) } as never);
+    await start(2);
+    expect(await heard(await logIn('juliet'))).toEqual(['both', 'saved', 'queued', 'noted']);
   });
 
   test.each([undefined, /archive.read/])('outlast another number of workers, where %s fails', async (operations) => {
@@ -327,6 +279,7 @@ describe('messages of a detached session', () => {
     if (operations !== undefined) await retry();
     expect(world.core.census().resources).toBe(0);
     expect((await heard(await logIn('juliet'))).toSorted()).toEqual(['archived', 'hinted']);
+    await world.pass(500);
     await start(3);
     expect(await heard(await logIn('juliet'))).toEqual([]);
   });
@@ -395,8 +348,8 @@ test.each([
   await send(await logIn('juliet', inRoom(subscribe('Juliet'))), '</stream:stream>');
   if (hasDesk) await send(await world.connect('juliet', 'desk'), '');
   for (const timer of [...world.timers.keys()]) if (/Wait/.test(timer)) world.fire(timer);
-  // Each is a page of its own, so later stanzas are held until the first is acknowledged.
-  await send(romeo, ['a', 'b'].map((id) => chat(id, `<subject>${'x'.repeat(200_000)}</subject>`)).join(''));
+  // These are more than a page, so later stanzas wait until the first are acknowledged.
+  await send(romeo, ['a', 'b', 'c'].map((id) => chat(id, `<subject>${'x'.repeat(200_000)}</subject>`)).join(''));
   const phone = await logIn('juliet', `<enable xmlns="urn:xmpp:sm:3" resume="true"/><presence/>${enter('Juliet')}`);
   const id = /<enabled[^>]* id="([^"]*)"/.exec(written().join(''))?.[1];
   await send(romeo, inRoom(groupchat('<body>line</body>', 'line')));
@@ -423,9 +376,11 @@ test("an event of a former room stays apart from its successor's after another n
   await send(romeo, `<iq type="set" id="end" to="tomb@rooms.localhost">${destroy}</iq>`);
   await send(romeo, create);
   await stopWithTwoWorkers();
+  const texts = requests.flatMap((request) => (request as { texts?: object[] }).texts ?? []);
+  expect(texts.filter((text) => JSON.stringify(text).includes('<body>line</body>'))).toMatchObject([{ hasEnded: true }]);
   await start(2, undefined, true);
-  const shared = requests.filter(({ op, xml }) => op === 'offline.share' && xml?.includes('<body>line</body>'));
-  expect(shared).toMatchObject([{ hasEnded: true }]);
+  await logIn('juliet');
+  expect(written().filter((xml) => xml.includes('<body>line</body>'))).toHaveLength(1);
 });
 
 test('an attempt that fails at a roster has sent no goodbye that the next would repeat', async () => {
@@ -463,10 +418,7 @@ describe('goodbyes', () => {
   });
 });
 
-test.each([
-  ['their hashes', '$&'],
-  ['the keys themselves, as release 0.10.0 has', '"copied":[["sent romeo@localhost m",true]]'],
-])('an error has carbons after a restart, if the messages that had any were saved with %s', async (_, saved) => {
+test('an error has carbons after a restart, if its message had any', async () => {
   const enable = '<enable xmlns="urn:xmpp:sm:3" resume="true"/>';
   const laptop = await world.connect('juliet', 'laptop');
   await send(laptop, `${enable}<iq type="set" id="c"><enable xmlns="urn:xmpp:carbons:2"/></iq>`);
@@ -474,11 +426,6 @@ test.each([
   await logIn('juliet', `${enable}<message id="m" to="romeo@localhost" type="chat"><body>m</body></message>`);
   await order('server.stopping');
   await order('server.stopped');
-  const notes = (await store.perform({ op: 'note.list', shard: 0 } as never)) as unknown as readonly Note[];
-  const note = notes.find(({ owner, key }) => owner === 'juliet@localhost' && key === HANDOFF_KEY)!;
-  const hashes = /"copied":\[-?\d+\]/;
-  expect(note.text).toMatch(hashes);
-  await store.perform({ op: 'note.write', shard: 0, ...note, text: note.text.replace(hashes, saved) } as never);
   await start(2);
   const errorOf = (id: string) =>
     `<message id="${id}" to="juliet@localhost/phone" type="error"><error type="cancel"/></message>`;

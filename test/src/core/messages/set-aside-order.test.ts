@@ -75,7 +75,7 @@ test('the next core finds it after a crash', async () => {
   expect(await readAtDesk()).toEqual(['1', '2']);
 });
 
-test('a crash doesn't lose it if the archive lacks it', async () => {
+test('a crash does not lose it if the archive lacks it', async () => {
   const { start, readAtDesk } = await afterDeadLine(NOT_ARCHIVED);
   await start(2);
   expect(await readAtDesk()).toEqual(['1', '2']);

@@ -457,7 +457,8 @@ test('chat between connected clients steps no machine, and touches no document',
   venue.world.effects.length = 0;
   await venue.send('juliet', message(ROMEO, '<body>Dinner</body>'), message(room, '<body>Dinner</body>'));
   await venue.send(PHONE, marker(JULIET, 'x'));
-  expect([machines.has('inbox'), machines.has('missed')]).toEqual([true, false]);
+  expect(venue.world.effects.filter((each) => each.type === 'send' && each.xml.includes('Dinner'))).not.toEqual([]);
+  expect(machines.has('missed')).toBe(false);
   expect(JSON.stringify(venue.world.effects)).not.toMatch(/urn:waystate:missed|missed\.(read|write)/);
 });
 

@@ -499,6 +499,8 @@ describe('a new password ends the notifications of a lost phone (§9)', () => {
     const desk = await world.connect('juliet', 'desk');
     await ask(desk, 'set', enabling('desk'));
     await ask(desk, 'set', change);
+    desk.send('<presence/>');
+    await world.settle();
     desk.close();
     await say(BODY);
     expect(woken()).toEqual(['desk']);

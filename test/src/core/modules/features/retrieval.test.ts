@@ -211,7 +211,7 @@ test('headers that exceed one stanza come after the purge of the first, and sort
 
 test('a failure of the store is an error, and the next request works', async () => {
   const { stage, all, ask, fetched } = await start();
-  stage.faults.fail('offline.read');
+  stage.faults.fail('inbox.read');
   expect(await ask(retrieval.fetch)).toBe('internal-server-error');
   expect(await fetched()).toEqual(all);
 });

@@ -173,7 +173,7 @@ describe('two servers of this project', () => {
     ]);
     expect(await heard(juliet)).toEqual(['message a']);
     expect(await heard(romeo)).toEqual([]);
-    for (const world of [here, there]) world.endLogins();
+    for (const world of [here, there]) await world.pass(30_000);
     expect([here, there].map(({ core }) => core.census())).toEqual([
       expect.objectContaining({ timers: 0, links: 0, peers: 0 }),
       expect.objectContaining({ timers: 0, links: 0, peers: 0 }),
@@ -461,8 +461,9 @@ describe('a server that opens a stream', () => {
   const enable = `<enable xmlns="${sm}" resume="true"/>`;
   const failed = (condition: string): string =>
     `<failed xmlns="${sm}"><${condition} xmlns="urn:ietf:params:xml:ns:xmpp-stanzas"/></failed>`;
+  /** A headline is never stored, so its acknowledgement waits for no save. */
   const toJuliet = (id: string): string =>
-    message('juliet@verona.test', id, 'type="chat" from="romeo@mantua.test/orchard"');
+    message('juliet@verona.test', id, 'type="headline" from="romeo@mantua.test/orchard"');
   const subscribe = '<presence type="subscribe" from="romeo@mantua.test" to="juliet@verona.test"/>';
   let world: InProcess;
   let juliet: Client;
@@ -509,6 +510,16 @@ describe('a server that opens a stream', () => {
     expect(peer.read.at(-1)).toContain(`<sm xmlns="${sm}"/>`);
     expect(peer.says(`<enable xmlns="${sm}"/>`)).toEqual([`<enabled xmlns="${sm}"/>`]);
     expect(peer.says(`${toJuliet('a')}${toJuliet('b')}<r xmlns="${sm}"/>`)).toEqual([`<a xmlns="${sm}" h="2"/>`]);
+  });
+
+  test('has no acknowledgement of a text until a crash can no longer lose it (XEP-0198 §4)', async () => {
+    const peer = open();
+    peer.says(enable);
+    juliet.send(`<enable xmlns="${sm}"/>`);
+    world.isStoreHeld = true;
+    expect(peer.says(`${toJuliet('a').replace('headline', 'chat')}<r xmlns="${sm}"/>`)).toEqual([]);
+    await world.releaseStore();
+    expect(peer.read.at(-1)).toBe(`<a xmlns="${sm}" h="1"/>`);
   });
 
   test.each([

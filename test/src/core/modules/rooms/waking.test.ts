@@ -228,7 +228,9 @@ test('without push, a message costs the store its archive entry alone', async ()
   const { venue, say } = await open({ push: false });
   venue.world.effects.length = 0;
   await say();
-  expect(venue.world.effects.map(({ type }) => type)).toEqual(['store', 'send']);
+  // The last request asks a driver that confirms nothing for its count.
+  const requests = venue.world.effects.flatMap((each) => (each.type === 'store' && !each.after ? each.operation.op : []));
+  expect(requests).toEqual(['archive.append']);
 });
 
 test('nobody reads the mark of a leave', async () => {
