@@ -1,7 +1,7 @@
 /** The steps of an account, which change it in place. The core calls these, and `stepAccount` is their pure form. Each
  *  runs to its end, and one that arises meanwhile waits. Spec: DESIGN D8, D11, D18, D21. @module */
 import { trust } from '../inbox/receipts.ts';
-import { bindReader, noteFilterChanged } from '../inbox/sessions.ts';
+import { addReader, bindReader, noteFilterChanged } from '../inbox/sessions.ts';
 import type { Inbox } from '../inbox/state.ts';
 import { advanceReader } from '../inbox/steps.ts';
 import type { LifecycleEvent } from '../resource/rules.ts';
@@ -48,7 +48,7 @@ function take<Given>(host: AccountHost<Given>, session: Session, event: SessionS
   switch (event.type) {
     case 'resource.bound':
       bind(host, session, event.former);
-      session.reader = bindReader(account.log as Inbox, session, event.roundTripMs !== undefined);
+      session.reader = bindReader(reader ?? addReader(account.log as Inbox, session, event.roundTripMs !== undefined));
       session.roundTripMs = event.roundTripMs ?? 0;
       return event.roundTripMs === undefined || advanceLogin(host, session, { type: event.type });
     case 'session.requested':

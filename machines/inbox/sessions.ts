@@ -9,10 +9,17 @@ import { Reader } from './state.ts';
 import type { Copy, Inbox, ReaderTimer, Session } from './state.ts';
 import { advanceReader, eventOf } from './steps.ts';
 
-/** @param isInDoubt its client may be deaf until its login is over (DESIGN D22) */
-export function bindReader(inbox: Inbox, session: Session, isInDoubt: boolean): Reader {
+/** Adds the reader of a session that is about to be bound. Its predecessor may end before that, and the log must not
+ *  take the user for absent meanwhile.
+ *  @param isInDoubt its client may be deaf until its login is over (DESIGN D22) */
+export function addReader(inbox: Inbox, session: Session, isInDoubt: boolean): Reader {
   const reader = new Reader(inbox, session, isInDoubt);
   inbox.readers = [...inbox.readers, reader];
+  return reader;
+}
+
+export function bindReader(reader: Reader): Reader {
+  reader.since = reader.inbox.needs.head;
   advanceReader(reader, { type: 'session.bound' });
   noteSessionChanged(reader);
   return reader;

@@ -206,7 +206,7 @@ class Host implements Ports {
         return this.#accept(inbox, event.message);
       case 'session.bound': {
         const login = new Login(event);
-        return this.#readers.set(login, sessions.bindReader(inbox, login, !event.acks));
+        return this.#readers.set(login, sessions.bindReader(sessions.addReader(inbox, login, !event.acks)));
       }
       case 'shared.expired':
         inbox.shared.delete(this.#shared.get(event.key) ?? 0);

@@ -5,7 +5,7 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { addCopy, setStage } from '../../../machines/inbox/copies.ts';
 import { RangeSet } from '../../../machines/inbox/range-set.ts';
-import { bindReader } from '../../../machines/inbox/sessions.ts';
+import { addReader, bindReader } from '../../../machines/inbox/sessions.ts';
 import type { Copy, Entry, Inbox, Reader, Traits } from '../../../machines/inbox/state.ts';
 import { advanceReader, noteUnsaved } from '../../../machines/inbox/steps.ts';
 import { sendersOf } from '../../../machines/inbox/senders.ts';
@@ -143,7 +143,7 @@ function messageOf(kernel: Kernel, moved: MovedMessage, resources: readonly Reso
 }
 
 function restoreReader(log: Inbox, session: Resource, { state, horizon, since, place, shown }: MovedReader): void {
-  const reader = (session.reader = bindReader(log, session, false));
+  const reader = (session.reader = bindReader(addReader(log, session, false)));
   Object.assign(reader, { horizon, since, place, shown: new RangeSet(shown) });
   const event = state === 'fetching' ? 'fetch.requested' : 'message.due';
   if (state !== 'waiting') advanceReader(reader, { type: event });

@@ -4,6 +4,7 @@ import { parse } from 'ltx';
 import type { AnyStateMachine, EventFrom, SnapshotFrom } from 'xstate';
 import { noteLog } from '../../../machines/account/advance.ts';
 import type { Step, Stepper, TimerEvent } from '../../../machines/engine/step.ts';
+import { isDue } from '../../../machines/inbox/choice.ts';
 import type { RangeSet } from '../../../machines/inbox/range-set.ts';
 import { Reader } from '../../../machines/inbox/state.ts';
 import type {
@@ -84,7 +85,10 @@ export class LogPorts implements Ports {
 
   secured(entry: MessageEntry): void {
     const { stanza, position, onSecured } = entry;
-    if (stanza !== undefined && this.#account.log?.needs.isOpen(position) === true) announceStored(this.#kernel, entry);
+    const { needs, readers } = this.#account.log as Inbox;
+    // Its addressee may have left while the archive took it, and then another session gets it in this step.
+    const takes = (reader: Reader): boolean => reader.state.hasTag('takesEarlier') && isDue(reader, position, entry);
+    if (stanza !== undefined && needs.isOpen(position) && !readers.some(takes)) announceStored(this.#kernel, entry);
     if (entry.event !== undefined) eventNotesOf(this.#kernel).left(this.#account);
     onSecured?.();
   }

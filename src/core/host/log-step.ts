@@ -26,9 +26,10 @@ export function afterStep(kernel: Kernel, account: Account): void {
 function limitUnsent(kernel: Kernel, account: Account, { readers, texts }: Inbox): void {
   const [{ inboxes }, before] = [kernel, account.unsentLength];
   account.unsentLength = 0;
+  const awaitsStore = (): boolean => texts.hasTag('asked') || account.resources.values().some(({ awaited }) => awaited);
   for (const { session, unsentSize } of readers) {
     account.unsentLength += unsentSize;
-    if (!session.isDraining && unsentSize > MOST_UNSENT * (texts.hasTag('asked') ? 2 : 1))
+    if (!session.isDraining && unsentSize > MOST_UNSENT && (unsentSize > 2 * MOST_UNSENT || !awaitsStore()))
       kernel.dismiss(session as Resource, { condition: 'resource-constraint', text: 'Too much waits to be read' });
   }
   inboxes.unsentLength += account.unsentLength - before;

@@ -61,7 +61,7 @@ test.each<readonly [string, Counts, readonly Act[], Act]>([
   [
     'an acknowledged message',
     // The request for its acknowledgement and the answer are included. Without an archive, the text is saved at once.
-    { inputs: 4, effects: 7, transitions: 7, requests: 1 },
+    { inputs: 4, effects: 7, transitions: 8, requests: 1 },
     [connect(juliet, true), connect(romeo, true), say(romeo, '<presence/>')],
     message,
   ],

@@ -77,7 +77,8 @@ export function announceDelivered({ observers }: Kernel, copy: Copy, { kind }: P
 export function announceReturned(kernel: Kernel, copy: Copy): void {
   const [entry, session] = [copy.entry as MessageEntry, sessionOf(copy)];
   if (entry.fate === 'stored') return;
-  const isFateWithdrawn = !entry.isReceived && entry.copies.every((each) => each === copy || each.stage !== 'sent');
+  const isInSocket = (each: Copy): boolean => each !== copy && each.stage === 'sent' && !sessionOf(each).acknowledges;
+  const isFateWithdrawn = !entry.isReceived && !entry.copies.some(isInSocket);
   if (isFateWithdrawn) entry.fate = undefined;
   followUp(kernel, entry.xml, session.account.jid, { code: 'returned', session: session.jid, isFateWithdrawn });
   if (entry.copies.length === 1) kernel.modules.receiptsWithdrawn?.(session, [{ xml: entry.xml, entry }]);

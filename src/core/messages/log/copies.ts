@@ -11,7 +11,7 @@ import { advanceOutbox, requestReceipt, write } from '../../kernel/write.ts';
 import { wrapped } from '../carbons.ts';
 import { hasEnded, stamp, stamped } from '../offline.ts';
 import { tracked } from '../receipts.ts';
-import { followUp } from '../report.ts';
+import { followUp, messageNameOf } from '../report.ts';
 import { occupantCopyOf } from '../room-events.ts';
 import { noteLeft } from '../unreceived.ts';
 import { withDelay } from '../../stanzas/delay.ts';
@@ -51,8 +51,10 @@ function parcelFor(kernel: Kernel, copy: Copy, entry: MessageEntry): Parcel {
   const [session, { xml, kind, to, at }] = [sessionOf(copy), entry];
   const forOccupant = copy.isCopied ? occupantCopyOf(kernel, entry, session) : undefined;
   if (forOccupant !== undefined) return forOccupant;
-  if (!isRecipient(copy))
-    return parcelAs(kinds.carbon, wrapped('received', to.bare, entry.about?.type ?? 'chat', xml)(session.jid));
+  if (!isRecipient(copy)) {
+    const { type } = entry.about ?? messageNameOf(xml, to.bare);
+    return parcelAs(kinds.carbon, wrapped('received', to.bare, type, xml)(session.jid));
+  }
   if (entry.fate === 'stored') {
     followUp(kernel, xml, to.bare, { code: 'sent-from-store', session: session.jid });
     return parcelAs(kinds.stored, kind === kinds.stored ? xml : stamped(kernel, parse(xml), at));

@@ -358,8 +358,8 @@ test.each([
   await order('server.stopped');
   await start(2);
   const resumed = await send(await world.logIn('juliet'), `<resume xmlns="urn:xmpp:sm:3" previd="${id}" h="0"/>`);
-  await send(resumed, '<presence><priority>-1</priority></presence>');
   expect(written().filter((xml) => xml.includes('<body>line</body>'))).toEqual([]);
+  await send(resumed, '<presence><priority>-1</priority></presence>');
   const count = () => written().filter((xml) => /^<(message|presence|iq)/.test(xml)).length;
   for (let page = 0; page < 2; page += 1) await send(resumed, `<a xmlns="urn:xmpp:sm:3" h="${count()}"/>`);
   expect(await heard(resumed)).toContain('line');

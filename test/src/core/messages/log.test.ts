@@ -134,3 +134,19 @@ describe.each([
     expect(await heard(phone)).toEqual(['stored', 'crossing']);
   });
 });
+
+test('a message whose addressee leaves while the archive takes it goes live to another client', async () => {
+  const world = new InProcess({ config: { archive: {} } });
+  for (const name of ['juliet', 'romeo']) await world.account(name);
+  const [phone, desk] = [await world.connect('juliet', 'phone'), await world.connect('juliet', 'desk')];
+  phone.send('<presence/>');
+  await phone.next();
+  const [romeo, fates] = [await world.connect('romeo', 'orchard'), [] as string[]];
+  world.core.observe({ onFate: ({ fate }) => void fates.push(fate) });
+  world.isStoreHeld = true;
+  romeo.send('<message id="m" to="juliet@localhost/desk" type="chat"><body>m</body></message>');
+  desk.close();
+  await world.releaseStore();
+  expect([String(await phone.next()).includes('<delay'), fates]).toEqual([false, ['delivered']]);
+  await world.dispose();
+});

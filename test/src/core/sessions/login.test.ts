@@ -80,7 +80,7 @@ describe('the wait', () => {
   test.each([
     ['presence', '<presence/>', all],
     ['a ping', PING, ['ping', ...all]],
-    ['<enable/>', ENABLE, ['enabled', 'stored', 'r', 'live', 'r', 'named', 'r']],
+    ['<enable/>', ENABLE, ['enabled', 'stored', 'live', 'r', 'named', 'r', 'r']],
     ['an opt-out', '<presence><priority>-1</priority></presence>', ['named']],
   ])('ends at %s', async (_, xml, heard) => {
     expect(await answers(await crossed(), xml)).toEqual(heard);
@@ -260,7 +260,7 @@ describe('a message that a broken login puts back', () => {
     });
   });
 
-  test('has one fate again, though it is written to nobody', async () => {
+  test('keeps its fate if another client has it', async () => {
     const reports: unknown[] = [];
     world.core.observe({
       onFollowUp: ({ id, event }) => id === 'order' && event.code === 'returned' && reports.push(event.isFateWithdrawn),
@@ -270,7 +270,7 @@ describe('a message that a broken login puts back', () => {
     await answers(phone, SESSION);
     phone.drop();
     await world.settle();
-    expect(reports).toEqual(['delivered', true, 'delivered']);
+    expect(reports).toEqual(['delivered', false]);
   });
 
   test('has a new fate also if it is still in memory for another session', async () => {
@@ -301,6 +301,7 @@ describe('a message that a broken login puts back', () => {
     desk.drop();
     const next = await world.connect('juliet', 'desk');
     phone.drop();
+    expire('wait ');
     expect(await answers(next, PING)).toContain('order');
   });
 });

@@ -98,11 +98,12 @@ describe('resumption: nobody comes back (XEP-0198 §5, DESIGN D6, D11)', () => {
     for (const id of ['1', '2']) say(id, phone.jid);
     phone.drop();
     say('3', phone.jid);
+    const sentAt = new Date(world.now).toISOString();
     const desk = await world.connect('juliet', 'desk');
     expect(await heardBy(romeo)).toEqual([]);
-    const sentAt = new Date(world.now).toISOString();
     world.now += 600_000;
     expire();
+    await world.pass(0);
     const first = (await desk.next()) as Element;
     expect([first.attrs['id'], first.getChild('delay')?.attrs['stamp']]).toEqual(['1', sentAt]);
     expect(await heardBy(desk)).toEqual(['message chat 2 late', 'message chat 3 late']);
@@ -479,8 +480,7 @@ describe('resumption: counts (XEP-0198 §4, §6)', () => {
     const phone = await connect('phone');
     phone.drop();
     for (let id = 0; id < 12; id += 1) say(String(id), phone.jid);
-    await world.settle();
-    world.endLogins();
+    await world.pass(30_000);
     expect(world.core.census()).toMatchObject({ resources: 1, timers: 0 });
     const desk = await world.connect('juliet', 'desk');
     desk.send('<presence/>');

@@ -46,7 +46,7 @@ test('login time: a slow client logs in, and no timer is left', async () => {
   for (const timer of [...world.timers.keys()]) world.fire(timer);
   juliet.send('<iq id="b" type="set"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind"/></iq>');
   expect(String(await juliet.next())).toContain('<jid>juliet@localhost/');
-  world.endLogins();
+  await world.pass(30_000);
   expect([...world.timers]).toEqual([]);
 });
 

@@ -52,8 +52,8 @@ describe('a store that has not answered', () => {
 
   test('is asked to keep a run of messages at once, and nothing else goes before they are kept', async () => {
     world.isStoreHeld = true;
-    const asked = (): number => world.effects.filter((effect) => effect.type === 'store' && effect.operation.op === 'offline.append' && effect.operation.aside === undefined).length;
-    juliet.send(toRomeo('1') + toRomeo('2') + toRomeo('3') + `<message to="nurse@localhost" type="chat" id="live"><body>x</body></message>` + toRomeo('4'));
+    const asked = (): number => world.effects.filter((effect) => effect.type === 'store' && effect.operation.op === 'offline.append').length;
+    juliet.send(toRomeo('1') + toRomeo('2') + toRomeo('3') + `<message to="nurse@localhost" type="headline" id="live"><body>x</body></message>` + toRomeo('4'));
     await world.settle();
     expect(asked()).toBe(3);
     await expect(nurse.next()).rejects.toThrow('nothing more');
@@ -139,15 +139,15 @@ describe('a store that fails', () => {
     expect(roster !== 'closed' && roster.getChild('query')?.getChildElements().length).toBe(0);
   });
 
-  test('keeps what it could not hand out, for the next time', async () => {
-    await begin(failing('offline.remove'));
+  test('does not have a message repeated whose receipt it could not keep', async () => {
+    await begin(failing('inbox.save'));
     juliet.send(toRomeo('1'));
     await world.settle();
     for (const resource of ['a', 'b']) {
       const romeo = await world.connect('romeo', resource);
       romeo.send('<presence/>');
       await romeo.next();
-      expect(await idOf(romeo)).toBe('1');
+      expect(await idOf(romeo).catch(() => 'none')).toBe(resource === 'a' ? '1' : 'none');
       romeo.close();
       await world.settle();
     }

@@ -124,6 +124,6 @@ test('what a stream has sent before the server stops is done with before it ends
   world.feed({ type: 'server.stopping' });
   await world.releaseStore();
   expect(await juliet.next()).toMatchObject({ attrs: { id: '1', type: 'error' } });
-  expect(fates).toEqual([['1', 'bounced'], ['2', 'stored']]);
+  expect(fates).toEqual([['2', 'delivered'], ['1', 'bounced']]);
   expect(world.core.census()).toMatchObject({ resources: 0, requests: 0 });
 });
