@@ -4,6 +4,7 @@
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { addCopy, setStage } from '../../../machines/inbox/copies.ts';
+import type { LedgerRecord } from '../../../machines/inbox/needs.ts';
 import { RangeSet } from '../../../machines/inbox/range-set.ts';
 import { addReader, bindReader } from '../../../machines/inbox/sessions.ts';
 import type { Copy, Entry, Inbox, Reader, Traits } from '../../../machines/inbox/state.ts';
@@ -54,6 +55,8 @@ interface MovedReader extends Pick<Reader, 'horizon' | 'since' | 'place'> {
 export interface MovedLog {
   readonly head: number;
   readonly storedUpTo: number;
+  /** The open messages of which clients that have opted out have carbons. The store's ledger lacks these receipts. */
+  readonly had: LedgerRecord['had'];
   readonly readers: readonly MovedReader[];
   readonly entries: readonly MovedEntry[];
 }
@@ -71,6 +74,7 @@ export function packLog(account: Account, log: Inbox): MovedLog {
   return {
     head: log.needs.head,
     storedUpTo: log.storedUpTo,
+    had: [...log.needs.had].map(([name, positions]) => [name, positions.intersection(log.needs.open).ranges]),
     readers: readers.map(({ session: { resourcepart }, state, horizon, since, place, shown }) => {
       const value = state.hasTag('fetching') ? 'fetching' : state.hasTag('waiting') ? 'waiting' : 'reading';
       return { resourcepart, state: value, horizon, since, place, shown: shown.ranges };
@@ -120,6 +124,8 @@ export function unpackLog(
     // A position that the store has given out meanwhile is not the saved message's any more.
     const isCurrent = log.needs.head === Math.floor(moved.head);
     if (isCurrent) [log.needs.head, log.storedUpTo] = [moved.head, moved.storedUpTo];
+    for (const [name, ranges] of isCurrent ? moved.had : [])
+      log.needs.had.set(name, log.needs.hadBy(name).union(new RangeSet(ranges)));
     for (const [saved, session] of readers) restoreReader(log, session, saved);
     for (const [saved, entry, sessions] of entries) {
       const message = 'message' in saved ? saved.message : undefined;

@@ -68,9 +68,9 @@ export function announceDelivered({ observers }: Kernel, copy: Copy, { kind }: P
   entry.fate = 'delivered';
   if (observers.onFate === undefined) return;
   const [ending, all] = [deliveredTo(sessionOf(copy), kind), entry.copies.filter((each) => !isCarbon(each))];
-  const isToAll = ending.reason.code === 'written' && !isCarbon(copy) && all.every((each) => !sessionOf(each).outbox);
+  const isToAll = ending.reason.code === 'written' && all.every((each) => !sessionOf(each).outbox);
   const routes = all.map(sessionOf).flatMap(({ jid, canWrite }) => (canWrite ? jid : []));
-  observers.onFate(fateOf(entry.about, entry.to, isToAll && all.length > 1 ? { ...ending, routes } : ending));
+  observers.onFate(fateOf(entry.about, entry.to, isToAll && routes.length > 0 ? { ...ending, routes } : ending));
 }
 
 /** A dead socket has given a copy back, or a login has not heard it. */

@@ -2,6 +2,7 @@
  *  pass while the ledger is on its way. Spec: DESIGN D33. Not here: when it leaves (accounts/account.ts). @module */
 import type { LoadedLedger } from '../../../../machines/inbox/needs.ts';
 import type { BareJid } from '../../../../machines/vocabulary.ts';
+import { release } from '../../accounts/account.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
 import type { Account } from '../../state/resources.ts';
 import type { Task } from '../../store/task.ts';
@@ -20,7 +21,7 @@ export function* loadLog(kernel: Kernel, account: Account): Task {
       account.arrivals = undefined;
       account.users += 1;
       for (const goOn of arrivals) goOn(ledger !== undefined);
-      account.users -= 1;
+      release(kernel, account);
     };
     kernel.ask({ op: 'inbox.load', account: account.jid }, end, end);
   });

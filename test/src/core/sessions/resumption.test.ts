@@ -108,7 +108,7 @@ describe('resumption: nobody comes back (XEP-0198 §5, DESIGN D6, D11)', () => {
     expect([first.attrs['id'], first.getChild('delay')?.attrs['stamp']]).toEqual(['1', sentAt]);
     expect(await heardBy(desk)).toEqual(['message chat 2 late', 'message chat 3 late']);
     expect(await heardBy(romeo)).toEqual(['presence unavailable']);
-    world.endLogins();
+    await world.pass(30_000);
     expect(world.core.census()).toMatchObject({ resources: 2, timers: 0 });
   });
 
