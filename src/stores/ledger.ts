@@ -2,7 +2,6 @@
  *  gone stays in it as a hole, so whatever is counted or listed is a text within its ranges. Not here: what the
  *  requests mean (core/store/inbox-operations.ts). @module */
 import type { LedgerRecord, LoadedLedger } from '../../machines/inbox/needs.ts';
-import { RangeSet } from '../../machines/inbox/range-set.ts';
 import { includes, intersection, lastOf, union, type Ranges } from '../../machines/inbox/ranges.ts';
 import type { LogMessage } from '../core/store/inbox-operations.ts';
 import type { OfflineMessage, OfflinePage, StoreOperations, StoreReply } from '../core/store/store.ts';
@@ -40,7 +39,8 @@ export function listedIn({ ledger, texts, lasting }: Save): Pick<Save, 'texts' |
 /** Whether a save that changes no row may leave the bounds on set-aside rows to a later one. To apply them takes a look
  *  at each row, and a user without presence may have thousands.
  *  @internal */
-export const mayDeferBounds = ({ aside }: LedgerRecord): boolean => new RangeSet(aside).size > 100;
+export const mayDeferBounds = ({ aside }: LedgerRecord): boolean =>
+  aside.reduce((size, { after, upTo }) => size + upTo - after, 0) > 100;
 
 /** The position up to which two ledgers agree on what is open and what is set aside.
  *  @internal */
