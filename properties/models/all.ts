@@ -22,7 +22,6 @@ import { lostStreams } from './links/losses.ts';
 import { linkSetup } from './links/setup.ts';
 import { idleLinks, silentLinks } from './links/time.ts';
 import { slowStoreChangesNothing } from './delivery/bursts.ts';
-import { decidedAgain, decidedWhenArchived } from './delivery/changes.ts';
 import { archivedOnce } from './delivery/rooms.ts';
 import { followsTheTables } from './delivery/tables.ts';
 import type { Model } from './model.ts';
@@ -45,12 +44,10 @@ import { placesOfResources } from './sessions/places.ts';
 import { rememberedCounts } from './sessions/remembered.ts';
 import { replacedInOrder } from './sessions/replacement.ts';
 import { resumedOnce } from './sessions/resumption.ts';
-import { deadSocket } from './slow-readers/dead-socket.ts';
 import { reportedFates } from './slow-readers/fates.ts';
 import { firstPresence } from './slow-readers/first-presence.ts';
 import { fullSocket } from './slow-readers/full-socket.ts';
-import { accountLimit, serverLimit, slices } from './slow-readers/limits.ts';
-import { copiesUnderWay } from './slow-readers/overflow.ts';
+import { accountLimit, serverLimit } from './slow-readers/limits.ts';
 import { expiry } from './stored/expiry.ts';
 import { guests, guestsLeaveNothing } from './stored/guests.ts';
 import { fetchedMessages } from './stored/retrieval.ts';
@@ -72,18 +69,13 @@ export const models: readonly Model[] = [
   // Slow readers
   fullSocket,
   firstPresence,
-  deadSocket,
   accountLimit,
   serverLimit,
-  slices,
   reportedFates,
-  copiesUnderWay,
 
   // Delivery
   followsTheTables,
   slowStoreChangesNothing,
-  decidedWhenArchived,
-  decidedAgain,
   archivedOnce,
   inboxIsLog,
 

@@ -14,6 +14,9 @@ export const DAY_MS = 86_400_000;
 /** More than the 64 KiB that may wait in the process for a client that doesn't acknowledge. */
 export const FULL_SOCKET = 70_000;
 
+/** After this time, a reset takes back nothing that the kernel has confirmed before (decision 0056). */
+export const SETTLED_MS = 15_000;
+
 /** A client may stop reading for a whole history, and is not given up for its silence. */
 export const patient = { 'limits.silenceMs': 3_600_000 };
 

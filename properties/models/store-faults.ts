@@ -97,9 +97,9 @@ export class StoreFaults {
   async #perform(store: Store, request: StoreRequest): Promise<unknown> {
     const size = this.pageSize;
     if (request.op === 'archive.read') return store.perform({ ...request, limit: Math.min(request.limit, size) });
-    if (request.op !== 'offline.read') return (store.perform as Perform)(request);
-    const { messages, more, ...rest } = await store.perform(request);
-    return { ...rest, messages: messages.slice(0, size), more: more || messages.length > size };
+    if (request.op !== 'inbox.read') return (store.perform as Perform)(request);
+    const { messages, upTo } = await store.perform(request);
+    return { messages: messages.slice(0, size), upTo: messages.length > size ? messages[size - 1]?.sequence : upTo };
   }
 
   /** The oldest rule that is not used up decides. */

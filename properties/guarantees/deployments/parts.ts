@@ -33,7 +33,7 @@ const definitions = {
   draining: { words: 'accounts.drainingLimit 1', config: { 'accounts.drainingLimit': 1 } },
   pages: {
     words: 'pages and batches of one message',
-    sizes: { pageLength: 1, recoveryPage: 1, releaseBatch: 1, requestAccounts: 1, wakeBatch: 1 },
+    sizes: { pageLength: 1, recoveryPage: 1, requestAccounts: 1, wakeBatch: 1 },
   },
   windows: {
     words: 'windows and backlogs of one stanza',

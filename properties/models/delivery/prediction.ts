@@ -5,7 +5,7 @@ import { bareOf } from '../../../src/judges/presence.ts';
 import { siteOf } from '../../simulator/failures.ts';
 import { GATEWAY } from '../cast.ts';
 import { Facts, nameOf, readingOf, subjectOf } from './facts.ts';
-import { isConversation, isCopied, isPassing, isPrivateInRoom, isStorable, mayStay } from './message.ts';
+import { isConversation, isCopied, isPrivateInRoom, isStorable, mayStay } from './message.ts';
 import type { Message } from './message.ts';
 import { admits, chosenOf, denies, hasOptedOut, isAvailable, isRefusal } from './verdict.ts';
 import { verdictOf, withheldFrom, withoutLists } from './verdict.ts';
@@ -25,12 +25,8 @@ type Archiving = 'due' | 'done' | 'none';
 
 export class Prediction {
   readonly facts = new Facts();
-  /** A client that reads nothing in this step. */
-  deaf: Client | undefined;
-  /** What the store can't do in this step: read the lists of absent users, or keep what it does not archive. */
+  /** What the store can't do in this step: read an absent user's lists, or keep what it does not archive for her. */
   failing: 'privacy.read' | 'offline.append' | undefined;
-  /** What only the deaf client was sent, or what `isKept`, since only clients without presence have received it. */
-  readonly #unreceived: { readonly message: Message; readonly archiving: Archiving; readonly isKept?: true }[] = [];
   /** By account and message, how often it has been archived in this step. */
   readonly #entries = new Facts();
   readonly #premises: Premises;
@@ -52,8 +48,8 @@ export class Prediction {
   }
 
   /** The archive and the other clients of its sender get it, whatever becomes of it. */
-  depart(message: Message, isArchived = this.isForArchive(message)): void {
-    const { from, to, id } = message;
+  depart(message: Message): void {
+    const [{ from, to, id }, isArchived] = [message, this.isForArchive(message)];
     const author = this.#accountOf(from);
     if (author === undefined || author.jid === bareOf(to)) return;
     if (isArchived) this.archive(author, message, to);
@@ -91,7 +87,8 @@ export class Prediction {
 
   store(account: Account, message: Message, archiving: Archiving): void {
     if (!isStorable(message)) return;
-    if (this.failing === 'offline.append' && archiving !== 'due') return this.refuseUnstored(message);
+    const isAppended = account.clients.length === 0 && archiving !== 'due';
+    if (this.failing === 'offline.append' && isAppended) return this.refuseUnstored(message);
     const isFull = archiving !== 'done' && account.stored >= this.#premises.offlineLimit;
     if (isFull || !account.exists) return this.refuse(message);
     if (archiving === 'due') this.archive(account, message);
@@ -111,21 +108,6 @@ export class Prediction {
     this.refuse(message, 'internal-server-error');
   }
 
-  /** The session of the deaf client has ended (XEP-0198 §5). What was for the moment goes to no other. */
-  decideAgain(): void {
-    const ended = this.deaf?.jid;
-    this.deaf = undefined;
-    for (const { message, archiving, isKept } of this.#unreceived) {
-      const isBrief = isPassing(message) && (message.type !== 'chat' || message.parts.includes('chat state'));
-      const isForTheMoment = !isConversation(message) || (isBrief && !isStorable(message));
-      const account = this.#accountOf(message.to) as Account;
-      const isChosenAgain = message.to !== ended && verdictOf(account, message).reach === 'eligible';
-      if (isKept) this.#offer(account, message);
-      else if (this.#keepsError(account, message)) this.deliver(account, message, 'due');
-      else if (!isForTheMoment || isChosenAgain) this.deliver(account, message, archiving);
-    }
-  }
-
   isForArchive(message: Message): boolean {
     return this.#premises.hasArchive && isConversation(message) && mayStay(message);
   }
@@ -134,12 +116,6 @@ export class Prediction {
     if (message.type === 'error') account.unreturned.delete(`${bareOf(peer)} ${message.id}`);
     this.#entries.add(`${account.jid} ${nameOf(message)}`, peer);
     this.facts.add(subjectOf(`${account.jid} archives`, message), `${nameOf(message)} with ${peer}`);
-  }
-
-  /** The available clients that are chosen now get a kept message before it is set aside (DESIGN D10). */
-  #offer(account: Account, message: Message): void {
-    const { eligible } = verdictOf(account, message);
-    for (const client of chosenOf(eligible, message.type).filter(isAvailable)) this.#read(client, message);
   }
 
   #accountOf(jid: string): Account | undefined {
@@ -159,30 +135,30 @@ export class Prediction {
   #refuseAtOnce(sender: Client, message: Message, condition: string): void {
     if (message.type === 'error') return;
     const from = message.to === MALFORMED ? 'verona.test' : message.to;
-    const error = { ...errorFor(message, condition), from, returns: message };
-    if (sender === this.deaf) this.#unreceived.push({ message: error, archiving: 'none' });
-    this.#read(sender, error);
+    this.#read(sender, { ...errorFor(message, condition), from, returns: message });
   }
 
   #write(account: Account, message: Message, verdict: Verdict, archiving: Archiving): void {
     const chosen = chosenOf(verdict.eligible, message.type);
     for (const client of chosen) this.#read(client, message);
     const others = account.clients.filter((client) => !chosen.includes(client));
-    const receivers = [...chosen, ...this.#copyReceived(account, message, others)].filter((each) => each !== this.deaf);
+    const receivers = [...chosen, ...this.#copyReceived(account, message, others)];
     // What is stored goes out before it, but not before an error that no archive has.
     const readers =
       message.type === 'error' && archiving === 'none' ? receivers.filter((each) => !chosen.includes(each)) : receivers;
     const eligible = readers.filter((each) => !hasOptedOut(each));
     if (eligible.length > 0) account.stored = (account.waiting = withheldFrom(account, eligible)).length;
-    if (receivers.length === 0) this.#unreceived.push({ message, archiving });
     const isKept = verdict.reach !== 'route' && !receivers.some(isAvailable);
-    if (isKept && receivers.length > 0 && isStorable(message)) this.#unreceived.push({ message, archiving, isKept });
     account.hasStored ||= isKept;
   }
 
   #copyReceived(account: Account, message: Message, others: readonly Client[]): readonly Client[] {
     const admitting = others.filter((client) => client.jid !== message.from && admits(client, message));
-    return isPrivateInRoom(message) ? [] : this.#copy(account, message, 'received', admitting);
+    if (isPrivateInRoom(message)) return [];
+    // The server notes this before it has chosen among the clients.
+    const mayBeCopied = account.clients.length > 1 && account.clients.some(({ hasCarbons }) => hasCarbons);
+    if (mayBeCopied && isCopied(message)) account.copied.add(`received ${bareOf(message.from)} ${message.id}`);
+    return this.#copy(account, message, 'received', admitting);
   }
 
   /** An error is copied where the message that it answers was. */
@@ -198,7 +174,7 @@ export class Prediction {
   #read(client: Client, message: Message, how: 'live' | 'sent' | 'received' = 'live'): void {
     const { length } = this.#entries.of(`${client.account.jid} ${nameOf(message)}`);
     const sentence = `${how} ${nameOf(message)}${length === 0 ? '' : ` #${length}`}`;
-    if (client !== this.deaf) this.facts.add(readingOf(this.facts, client.jid, how, message), sentence);
+    this.facts.add(readingOf(this.facts, client.jid, how, message), sentence);
   }
 }
 

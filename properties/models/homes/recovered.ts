@@ -23,7 +23,7 @@ const stanzasOf = (stage: Restarts, { sessions }: Device, name: string): Element
 
 function restartOf(random: Random): Restart {
   const listing = ['note.list', random.between(1, 3)] as const;
-  const settling = [random.pick(['roster.read', 'archive.read', 'offline.append'] as const), 1] as const;
+  const settling = [random.pick(['roster.read', 'archive.read', 'inbox.load'] as const), 1] as const;
   return random.weighted<Restart>([
     [3, { signal: 'SIGTERM' }],
     [2, { signal: 'SIGTERM', fails: listing }],
@@ -98,9 +98,6 @@ class History {
     const online = devices.filter(({ session }) => session !== undefined);
     const romeo = deviceOf(this.#world, 2);
     const sent = random.chance(0.5) ? await this.#writeToSleeper(random, romeo) : [];
-    // What is not archived is only in memory, or in what a stop has saved.
-    const isReadable = isSaved || (damage !== undefined && 'shards' in damage);
-    const owed = sent.filter((id) => id.startsWith('archived') || isReadable);
     if (!isRestored) this.#truth.clear();
     await this.#restarts.restart(restart, async () => {
       if (sent.length > 0 && random.chance(0.5)) romeo.logIn(true);
@@ -108,7 +105,7 @@ class History {
       if (random.chance(0.4)) this.visit(ROOM);
       for (const device of devices) if (random.chance(0.5)) await this.comeOrGo(random, device);
     });
-    if (sent.length > 0) await this.#judgeMessages(romeo, owed);
+    if (sent.length > 0) await this.#judgeMessages(romeo, sent);
     // The other server waits so long for this one to resume their streams.
     await this.#run.rest(defaultDelays.returnTimeout);
   }

@@ -6,6 +6,7 @@ import { Line } from '../../simulator/environment/line.ts';
 import type { Peer, Server } from '../../simulator/environment/server.ts';
 import type { Settings } from '../../simulator/generator/settings.ts';
 import type { Random } from '../../random/world/random.ts';
+import { SETTLED_MS } from '../cast.ts';
 import type { ModelRun } from '../run.ts';
 import { Stage } from '../stage.ts';
 import { ExpectedLink } from './expected-link.ts';
@@ -41,7 +42,8 @@ export async function play(run: ModelRun, script: Script): Promise<void> {
   }
   if (scene.server.state !== 'running' || scene.server.core.census().peers > 0 || scene.link.state !== 'idle') return;
   if (scene.link.outbox.hasJoined || scene.link.outbox.hasDeferred || scene.link.outbox.kept.size > 0) return;
-  await run.rest();
+  // A message that a client has read has a timer while its receipt is in doubt.
+  await run.rest(SETTLED_MS);
   const { core } = scene.server;
   // The clients send no presence, so each of their logins has a timer for its first half minute.
   const logins = core.standing().filter(({ states }) => 'login' in states);

@@ -80,7 +80,8 @@ export const wokenAtEnd: Model = {
   spec: ['XEP-0357 §7', 'XEP-0198 §5'],
   histories: 28,
   async play(run) {
-    const scene = await new Scene(run).start({ config, profiles: [resumingProfile, resumingProfile] }, { pageSize: 1 });
+    const profiles = [resumingProfile, resumingProfile];
+    const scene = await new Scene(run).start({ config, profiles, sizes: { pageLength: 1 } });
     const { loop } = scene.world;
     const [name, chosen] = run.random.pick(Object.entries(cases));
     await scene.register(scene.phone);

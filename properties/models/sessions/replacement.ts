@@ -65,7 +65,7 @@ async function replaceReader(scene: Scene, random: Random, romeo: Connection): P
   romeo.stream.send(`<message to="${JULIET}" type="chat" id="stored"><body>x</body></message>`);
   const next = scene.connect('logs in').logIn();
   await scene.step();
-  scene.faults.hold('offline.read', { account: JULIET });
+  scene.faults.hold('inbox.read', { account: JULIET });
   const former = scene.connect(
     `binds and enters a room, while its stored messages are read; ${JSON.stringify({ hasAcks })}`,
   );

@@ -1,6 +1,5 @@
 /** The model of what is held back for the clients of one account whose sockets are full. Spec:
  *  docs/reference/delivery.md, docs/explanation/privacy.md. Not here: its histories (full-socket.ts). @module */
-import { chosenOf } from '../delivery/verdict.ts';
 
 /** A session of the account, as far as it decides what it gets. */
 export interface Reader {
@@ -14,26 +13,15 @@ export interface Reader {
   readonly written: string[];
 }
 
-/** A message whose recipients are chosen when its turn comes. */
-interface Undecided {
-  readonly kind: 'chat' | 'headline';
-  readonly label: string;
-  readonly from: string;
-  /** Undefined for the bare JID. */
-  readonly to: Reader | undefined;
-}
-
-/** A stanza for one session. `shared` is a message that another session has got already. */
-interface Addressed {
-  readonly kind: 'available' | 'unavailable' | 'request' | 'shared';
+/** A stanza for one session. */
+interface Entry {
+  readonly kind: 'available' | 'unavailable' | 'request' | 'chat' | 'headline';
   readonly label: string;
   readonly from: string;
   readonly to: Reader;
+  /** It names a session that has ended since. */
+  readonly isLate?: true;
 }
-
-type Entry = Undecided | Addressed;
-
-const isUndecided = (entry: Entry): entry is Undecided => entry.kind === 'chat' || entry.kind === 'headline';
 
 export class Backlog {
   readers: readonly Reader[];
@@ -47,11 +35,12 @@ export class Backlog {
 
   /** A stanza comes, or has its turn. */
   offer(entry: Entry): void {
-    if (isUndecided(entry)) return this.#decide(entry);
-    if (!this.readers.includes(entry.to)) return this.#refuse(entry, 'session-ended');
-    if (entry.to.isFull) return void this.entries.push(entry);
-    entry.to.written.push(entry.label);
-    if (entry.kind === 'request') this.ends.set(entry.label, 'answered');
+    const { kind, label, to, isLate } = entry;
+    if (!this.readers.includes(to)) return this.#passOn(entry);
+    if (to.isFull) return void this.entries.push(entry);
+    to.written.push(isLate ? `${label} delayed` : label);
+    if (kind === 'request') this.ends.set(label, 'answered');
+    if (kind === 'chat' || kind === 'headline') this.ends.set(label, `delivered written ${to.jid}`);
   }
 
   /** A socket has drained or a session has ended: all have their turn, and what must still wait keeps its place. */
@@ -74,24 +63,15 @@ export class Backlog {
   /** A session denies a sender. It still learns that the sender has gone. */
   deny(reader: Reader, sender: string): void {
     reader.denied = sender;
-    const isDenied = (entry: Entry): boolean =>
-      entry.to === reader && entry.from === sender && !isUndecided(entry) && entry.kind !== 'unavailable';
+    const isDenied = (entry: Entry): boolean => entry.to === reader && entry.from === sender && entry.kind !== 'unavailable';
     for (const entry of this.#remove(isDenied)) this.#refuse(entry, 'blocked-by-recipient');
   }
 
-  #decide(message: Undecided): void {
-    const { kind, label, from, to } = message;
-    if (this.entries.some((each) => isUndecided(each) && each.from === from)) return void this.entries.push(message);
-    const named = this.readers.filter((reader) => reader === to);
-    if (to !== undefined && named.length === 0 && kind === 'headline')
-      return void this.ends.set(label, 'dropped no-such-session');
-    const willing = (named.length > 0 ? named : this.readers).filter(({ denied }) => denied !== from);
-    if (willing.length === 0) return void this.ends.set(label, 'dropped blocked-by-recipient');
-    const chosen = chosenOf(willing, kind);
-    const ready = chosen.filter(({ isFull }) => !isFull).map(({ jid }) => jid);
-    if (ready.length === 0) return void this.entries.push(message);
-    for (const reader of chosen) this.offer({ kind: 'shared', label, from, to: reader });
-    this.ends.set(label, `delivered written ${ready.sort().join(' ')}`);
+  /** Only a chat goes to another session than the one that it names (RFC 6121 §8.5.3.2.1). */
+  #passOn(entry: Entry): void {
+    if (entry.kind === 'chat') this.offer({ ...entry, to: this.readers[0] as Reader, isLate: true });
+    else if (entry.kind === 'headline') this.ends.set(entry.label, 'dropped session-ended');
+    else this.#refuse(entry, 'session-ended');
   }
 
   #refuse({ kind, label }: Entry, reason: string): void {

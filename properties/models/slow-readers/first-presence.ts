@@ -33,9 +33,9 @@ export const firstPresence: Model = {
   number: 'T1',
   name: 'what depends on a first presence waits for it',
   statement:
-    'While the first presence of a client waits for the store, so do presence and messages for the bare JID, and '
+    'While the first presence of a client waits for the store, so do messages, presence for the bare JID, and '
     + 'probes of contacts. The client then gets the presence that is neither outdated nor blocked, up to 1 MiB, and '
-    + 'messages go where its priority says. Nothing waits for any other stanza.',
+    + 'the messages for which its priority has it chosen. Nothing waits for any other stanza.',
   spec: ['RFC 6121 §8.5.2.1.1', 'RFC 6121 §8.5.2.1.2', 'XEP-0191 §3.3'],
   histories: 50,
   async play(run) {
@@ -63,22 +63,27 @@ export const firstPresence: Model = {
     const due = { phone: [] as string[], desk: [] as string[], answers: 0 };
     const held = {
       presence: [] as Sent[],
-      messages: [] as (Sent & { readonly to: string; readonly at: number })[],
+      /** With the presence for the phone's full JID that is behind them, which has no `at`. */
+      messages: [] as (Sent & { readonly to: string; readonly at?: number })[],
       probes: 0,
     };
-    let [isBlocked, isFlooded] = [false, false];
+    // The server notices the first presence when something depends on it, and then writes no message.
+    let [isBlocked, isFlooded, isNoticed] = [false, false, false];
     const hear = ({ label, from }: Sent): unknown => (isBlocked && from.startsWith(NURSE)) || due.phone.push(label);
     /** @param priority of the phone; undefined where it is not available */
-    const deliver = (label: string, to: string, priority: number | undefined): void => {
+    const readersOf = (to: string, priority: number | undefined): string[][] => {
       const own = { priority, reads: due.phone };
       const other = { priority: isFirstOfAll ? undefined : 0, reads: due.desk };
       const eligible = [own, other].filter((each) => !hasOptedOut(each));
-      for (const { reads } of to === phone.jid ? [own] : chosenOf(eligible)) reads.push(label);
+      return (to === phone.jid ? [own] : chosenOf(eligible)).map(({ reads }) => reads);
     };
     const show = (from: string, to: string, length = 1, fits = true): void => {
       const id = `p${world.nextNumber()}`;
       stage.submit('presence', { id, from, to }, text('status', length));
-      if (to === phone.jid || wasAvailable) hear({ label: `${from} ${id}`, from });
+      isNoticed ||= isComing && to === JULIET;
+      const isBehind = held.messages.some((each) => readersOf(each.to, undefined).includes(due.phone));
+      if (to === phone.jid && isBehind) held.messages.push({ label: `${from} ${id}`, from, to });
+      else if (to === phone.jid || wasAvailable) hear({ label: `${from} ${id}`, from });
       else if (isComing && fits) held.presence.push({ label: `${from} ${id}`, from });
     };
     /** @param senders by label, of messages that keep only the order of each sender (RFC 6120 §10.1) */
@@ -98,7 +103,6 @@ export const firstPresence: Model = {
       );
       const answers = stage.stanzas(romeo, 'presence').filter(({ attrs }) => attrs.from === desk.jid);
       run.expect('answers to probes', answers.length, due.answers);
-      run.expect('held back', stage.census.held, held.presence.length + held.messages.length + held.probes);
       due.answers = 0;
     };
 
@@ -120,12 +124,13 @@ export const firstPresence: Model = {
       } else if (act === 'message' && from.startsWith(ROMEO)) {
         const label = `m${world.nextNumber()}`;
         stage.submit('message', { type: 'chat', id: label, from, to }, text('body'), noStore());
-        const mustWait = to === JULIET ? isComing : held.messages.some((each) => each.from === from);
-        if (mustWait) held.messages.push({ label, from, to, at: world.loop.now });
-        else deliver(label, to, wasAvailable ? 0 : undefined);
+        isNoticed ||= isComing && to === JULIET;
+        if (isNoticed) held.messages.push({ label, from, to, at: world.loop.now });
+        else for (const reads of readersOf(to, wasAvailable ? 0 : undefined)) reads.push(label);
       } else if (act === 'probe') {
         run.say(`${romeo.name} probes`);
         romeo.send(`<presence type="probe" to="${JULIET}"/>`);
+        isNoticed ||= isComing && run.has('contacts');
         if (run.has('contacts') && isComing) held.probes += 1;
         else if (run.has('contacts')) due.answers += 1;
       } else if (act === 'block') {
@@ -143,13 +148,20 @@ export const firstPresence: Model = {
     if (isLost) phone.stream.cut('reset');
     await run.rest();
     faults.heal();
-    for (const presence of held.presence.splice(0)) if (stanza.priority !== undefined) hear(presence);
     const senders = new Map(isLost ? held.messages.map(({ label, from }) => [label, from]) : []);
-    for (const { label: id, to, at } of held.messages.splice(0)) {
+    for (const { label: id, from, to, at } of held.messages.splice(0)) {
+      if (at === undefined) {
+        hear({ label: id, from });
+        continue;
+      }
       const label = world.loop.now - at > LATE_MS + 1 ? `${id} delayed` : id;
-      if (isLost) due.desk.push(label);
-      else deliver(label, to, stanza.priority);
+      // The desk keeps what it was chosen for when the message came. Any other client takes that late.
+      const before = readersOf(to, undefined);
+      const readers = isLost ? [due.desk] : readersOf(to, stanza.priority);
+      for (const reads of new Set([...before.filter((each) => each === due.desk), ...readers]))
+        reads.push(before.includes(reads) ? label : `${id} delayed`);
     }
+    for (const presence of held.presence.splice(0)) if (stanza.priority !== undefined) hear(presence);
     [due.answers, held.probes] = [held.probes, 0];
     await judge(senders);
   },

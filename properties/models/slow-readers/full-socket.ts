@@ -7,7 +7,7 @@ import type { Random } from '../../random/world/random.ts';
 import { FULL_SOCKET, JULIET, NURSE, ROMEO, ROOM, patient } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';
-import { labelOf } from '../stanzas.ts';
+import { labelOf, noStore } from '../stanzas.ts';
 import { Backlog } from './backlog.ts';
 import type { Reader } from './backlog.ts';
 
@@ -75,17 +75,17 @@ class History {
     const isDenied = this.#readers.some(({ denied }) => denied === from);
     for (let count = random.between(1, 4); count > 0; count -= 1) {
       const kind = random.pick(['chat', 'chat', 'headline', 'request', 'presence', 'presence'] as const);
-      const to = random.chance(0.5) ? random.pick([this.#phone, this.#desk]) : undefined;
-      const label = `${kind}${this.#stage.world.nextNumber()}`;
-      const attributes = `id="${label}" to="${to?.jid ?? JULIET}"`;
-      if (kind === 'presence' || isDenied) this.#broadcast(sender, label, random.chance(0.4));
-      else if (kind !== 'request') {
-        this.#send(sender, `<message type="${kind}" ${attributes}><body>x</body></message>`);
-        this.#backlog.offer({ kind, label, from, to });
-      } else if (to !== undefined && this.#readers.includes(to)) {
-        this.#send(sender, `<iq type="get" ${attributes}>${ping}</iq>`);
-        this.#backlog.offer({ kind, label, from, to });
+      const [to, label] = [random.pick(this.#readers), `${kind}${this.#stage.world.nextNumber()}`];
+      const attributes = `id="${label}" to="${to.jid}"`;
+      // Who takes a message that a list denies is the subject of the model of the log (../inbox).
+      if (kind === 'presence' || isDenied || (kind !== 'request' && sender === this.#nurse)) {
+        this.#broadcast(sender, label, random.chance(0.4));
+        continue;
       }
+      // A reset would repeat an archived message that the client has read.
+      const message = `<message type="${kind}" ${attributes}><body>x</body>${noStore().toString()}</message>`;
+      this.#send(sender, kind === 'request' ? `<iq type="get" ${attributes}>${ping}</iq>` : message);
+      this.#backlog.offer({ kind, label, from, to });
     }
   }
 
@@ -125,8 +125,6 @@ class History {
   #withdraw(): void {
     if (this.#phone.priority === undefined) return;
     this.#leave(this.#phone, () => this.#phone.session.broadcast(undefined));
-    // The choice among the clients has changed, so what waits is decided about again.
-    this.#backlog.release();
   }
 
   #leave(reader: Client, act: () => void): void {
@@ -142,8 +140,6 @@ class History {
     const { stream } = phone.session;
     const isOrderly = random.chance(0.6);
     this.#stage.run.say(`${phone.jid} ${isOrderly ? 'closes its stream' : 'loses its connection'}`);
-    // A dead socket gives its stanzas back first, and all have their turn while the session is still there.
-    if (!isOrderly) this.#backlog.release();
     this.#leave(phone, () => (isOrderly ? stream.close() : stream.cut('reset')));
     // The room's goodbye waits for nothing either.
     this.#backlog.withdraw(phone);
@@ -169,7 +165,6 @@ class History {
       const labels = ofOthers.map((each) => labelOf(each, session));
       run.expectReads(`${session.name} reads`, labels, written.splice(0));
     }
-    run.expect('held back', stage.census.held, entries.length);
     for (const { attrs } of [this.#romeo, this.#nurse].flatMap((sender) => stage.stanzas(sender, 'iq', 'message')))
       this.#answers.set(attrs.id ?? '', attrs.type);
     for (const label of [...ends.keys(), ...entries.map((entry) => entry.label)])
@@ -191,16 +186,13 @@ export const fullSocket: Model = {
   number: 'T4',
   name: 'what waits for a full socket keeps its order',
   statement:
-    'Stanzas for a client whose socket is full are held back, and later messages of the same sender behind them. They '
-    + 'go on in their order when it reads or its session ends, and its privacy list is asked again. Held presence '
-    + 'comes before its own unavailable presence, and a request that is never written is refused.',
+    'Stanzas for a client whose socket is full are held back. They go on in their order when it reads or its session '
+    + 'ends, and its privacy list is asked again. Held presence comes before its own unavailable presence, and a '
+    + 'request that is never written is refused.',
   spec: ['RFC 6120 §10.1', 'RFC 6121 §8.5', 'XEP-0016 §2.10'],
   histories: 30,
   async play(run) {
-    // Nothing is set aside when the phone is unavailable. The archive stays: without it the server does not ask soon
-    // what has left a socket, and in doubt offers the desk what the phone has read (DESIGN D16).
-    const config = { ...patient, 'offline.asideDays': 0 };
-    const stage = await new Stage(run).start({ contacts: 'both', config });
+    const stage = await new Stage(run).start({ contacts: 'both', config: patient });
     const sessions = await stage.logInAll(
       [`${JULIET}/phone`, { presence: run.random.below(2) }],
       [`${JULIET}/desk`, { presence: 0 }],

@@ -1,4 +1,4 @@
-/** How much is held back: for one account, for all together, and how much of it is released in one step.
+/** How much is held back: for one account, and for all together.
  *  Spec: docs/explanation/failure-model.md. @module */
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { NS } from '../../../src/core/xml/namespaces.ts';
@@ -6,9 +6,10 @@ import { ping } from '../../simulator/client/stanzas.ts';
 import { DOMAIN, FULL_SOCKET, JULIET, NURSE, ROMEO, patient } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Stage } from '../stage.ts';
-import { noStore, text } from '../stanzas.ts';
+import { text } from '../stanzas.ts';
 
 const MIB = 1_048_576;
+const STEP_MS = 100;
 const STRANGER = `tybalt@${DOMAIN}`;
 
 /** No multiple of this length is so near to a limit that the markup around the texts would count. */
@@ -30,28 +31,29 @@ export const accountLimit: Model = {
     const { faults } = stage;
     const cause = run.random.pick(Object.keys(limits) as (keyof typeof limits)[]);
     const management = cause === 'acknowledgement' ? 'acks' : 'none';
-    // Two such messages are two pages.
-    for (const id of cause === 'acknowledgement' ? ['a', 'b'] : [])
+    // Two such messages fill a page, so the third waits.
+    for (const id of cause === 'acknowledgement' ? ['a', 'b', 'c'] : [])
       stage.submit('message', { id, from: ROMEO, to: JULIET }, text('body', 150_000));
     if (cause === 'store') stage.submit('message', { from: ROMEO, to: JULIET }, text('body'));
     const desk = await stage.logIn(`${JULIET}/desk`, { presence: -1 });
     const phone = await stage.logIn(`${JULIET}/phone`, { management });
     run.say(`${phone.name} becomes available, and the server waits for its ${cause}`);
     stage.stall(phone, cause === 'socket' ? FULL_SOCKET : 1);
-    if (cause === 'store') faults.hold('offline.read');
+    if (cause === 'store') faults.hold('inbox.read');
     if (cause === 'presence') {
       faults.hold('account.read', { account: STRANGER });
       phone.request(['get', `<vCard xmlns="${NS.vcardTemp}"/>`, STRANGER]);
     }
     phone.broadcast(0);
-    await run.rest();
+    // Later stanzas pass a read that has taken five seconds.
+    await stage.world.loop.pass(STEP_MS);
 
     let length = 0;
     for (const random of run.steps(12)) {
       const more = UNIT * random.between(1, Math.max(1, Math.floor((limits[cause] - length) / UNIT)));
       stage.submit('message', { type: 'headline', from: ROMEO, to: JULIET }, text('body', more));
-      await run.rest();
       length += more;
+      await (length > limits[cause] ? run.rest() : stage.world.loop.pass(STEP_MS));
       run.expect('sessions', stage.census.resources, length > limits[cause] ? 1 : 2);
       if (length > limits[cause]) break;
     }
@@ -113,81 +115,5 @@ export const serverLimit: Model = {
       if (heldLength() <= 32 * MIB) return judge();
       await judge(romeo.jid, nurse.jid);
     }
-  },
-};
-
-export const slices: Model = {
-  number: 'T14',
-  name: 'what a session leaves behind goes on in slices',
-  statement:
-    'More than 100 messages that a session has not acknowledged go on 100 at a time, the rest whenever the store has '
-    + 'answered or failed. Later messages of their sender follow them, and it is not read from meanwhile. '
-    + 'Others do not wait.',
-  spec: ['XEP-0198 §4', 'RFC 6120 §10.1', 'DESIGN D12'],
-  histories: 14,
-  async play(run) {
-    const { releaseBatch: slice } = run.sizes('releaseBatch');
-    const stage = await new Stage(run).start({ config: patient, sizes: { releaseBatch: slice } });
-    const { world, faults } = stage;
-    const sessions = await stage.logInAll(
-      [`${JULIET}/phone`, { presence: 1, management: 'acks' }],
-      [`${JULIET}/desk`, { presence: 0 }],
-      [`${ROMEO}/phone`],
-      [`${NURSE}/phone`],
-    );
-    const [phone, desk, romeo, nurse] = sessions;
-    const write = (sender: typeof romeo, id: string): string => {
-      run.say(`${sender.name}: ${id}`);
-      sender.send(`<message type="chat" id="${id}" to="${desk.jid}">${noStore().toString()}</message>`);
-      return id;
-    };
-    const count = run.random.pick([3, slice, slice + 1, slice + 1, 2 * slice, 2 * slice + 1]);
-    const left = Array.from({ length: count }, (_, index) => `m${index} delayed`);
-    const isDeskFull = run.random.chance(0.4);
-    stage.stall(phone);
-    for (const index of left.keys())
-      stage.submit('message', { type: 'chat', id: `m${index}`, from: romeo.jid, to: JULIET }, noStore());
-    if (isDeskFull) stage.stall(desk, FULL_SOCKET);
-    await run.rest();
-    if (isDeskFull) left.push(write(romeo, 'held'));
-    await run.rest();
-    faults.hold('account.read', { account: JULIET, count: Infinity });
-    await stage.leave(phone, 'cut');
-    if (isDeskFull) stage.readOn(desk);
-
-    let isPaused = false;
-    const judge = async (due: readonly string[]): Promise<void> => {
-      await run.rest();
-      run.expectReads('the desk reads', stage.messages(desk), due);
-      run.expect('held back', stage.census.held, left.length);
-      const pong = stage.request(romeo, ['get', ping]);
-      await run.rest();
-      isPaused &&= left.length > 0;
-      run.expect(`${romeo.name} is read from`, pong() !== 'none', !isPaused);
-    };
-    /** What the sender has written since follows the last slice at once. */
-    const nextSlice = (size: number): string[] => left.splice(0, left[size]?.startsWith('m') ? size : Infinity);
-    const answer = (outcome: 'perform' | 'fail'): Promise<void> => {
-      run.say(`the store is to ${outcome} its request`);
-      faults.release(outcome);
-      return judge(nextSlice(slice));
-    };
-    // The first has had its turn already, and has waited for the desk.
-    await judge(nextSlice(slice + Number(isDeskFull)));
-    for (const random of run.steps(4)) {
-      const act = left.length === 0 ? 'nothing' : random.pick(['answer', 'nurse', 'romeo']);
-      if (act === 'answer') await answer(random.pick(['perform', 'fail']));
-      else if (act === 'nurse') await judge([write(nurse, `n${world.nextNumber()}`)]);
-      else if (act === 'romeo' && !isPaused) {
-        isPaused = true;
-        left.push(write(romeo, 'later'));
-        await judge([]);
-      }
-    }
-    while (left.length > 0) await answer('perform');
-    faults.heal();
-    for (const { stream } of sessions) stream.close();
-    await run.rest();
-    run.expect('accounts in memory', stage.census.accounts, 0);
   },
 };

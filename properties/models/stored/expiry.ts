@@ -1,34 +1,19 @@
 /** Days pass while messages are in the archive, in the store, and in the session of a phone that doesn't read.
  *  @module */
 import { parse } from 'ltx';
-import type { Store, StoreRequest } from '../../../src/core/store/store.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import { ping } from '../../simulator/client/stanzas.ts';
-import { DiskFailure } from '../../simulator/environment/disk.ts';
 import type { Random } from '../../random/world/random.ts';
 import { DAY_MS, DOMAIN, JULIET } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Scene } from './scene.ts';
-
-/** What the store refuses at the end of a session. */
-const REFUSED = [[], [], ['offline.append'], ['offline.append', 'archive.read']] as const;
-
-/** The store refuses a reference to a message that has expired, and the server logs that like a failure of the disk. */
-function wrapStore(store: Store): Store {
-  const perform = (request: StoreRequest): Promise<unknown> =>
-    (store.perform as typeof perform)(request).catch((error: unknown) => {
-      const isExpired = request.op === 'offline.append' && String(error).includes('has no message');
-      throw isExpired ? new DiskFailure(String(error)) : error;
-    });
-  return { ...store, perform } as Store;
-}
 
 export const expiry: Model = {
   number: 'T3',
   name: 'a message outlives its entry in the archive',
   statement:
     'The archive lets go of what is older than `archive.days`, and of nothing else. A message that is still owed '
-    + 'arrives all the same, once and with its time, or is returned if the store refuses it.',
+    + 'arrives all the same, once and with its time, also if the store refuses a save.',
   spec: ['XEP-0313 §3.2', 'XEP-0203 §4'],
   histories: 20,
   async play(run) {
@@ -36,13 +21,13 @@ export const expiry: Model = {
     const sizes = run.sizes('sweepBatch');
     const scene = await new Scene(run).start(
       { config: { 'archive.days': days }, sizes },
-      { wrapStore, pageSize: run.vary('page', Infinity, 1, 2) },
+      { pageSize: run.vary('page', Infinity, 1, 2) },
     );
     const { faults, romeo, site } = scene;
     const device = scene.device(`${JULIET}/phone`, { management: 'acks', presence: 0 });
     /** By `id`, since when the archive has a message. */
     const archive = new Map<string, number>();
-    const [stored, unreceived, returned]: [string[], string[], string[]] = [[], [], []];
+    const unreceived: string[] = [];
     let phone: Session | undefined;
 
     async function fill(): Promise<void> {
@@ -57,7 +42,7 @@ export const expiry: Model = {
       const isArchived = random.chance(0.8);
       const id = scene.post(JULIET, { content: isArchived ? 'text' : 'no-permanent-store' });
       if (isArchived) archive.set(id, scene.now);
-      (phone === undefined ? stored : unreceived).push(id);
+      unreceived.push(id);
     }
 
     /** Whatever anybody sends afterwards is an occasion to look for old messages. */
@@ -73,21 +58,15 @@ export const expiry: Model = {
     async function logIn(): Promise<void> {
       phone = await scene.logIn(device);
       const read = scene.read(phone).map((summary) => summary.replace(' identified', ''));
-      const expected = stored.splice(0).map((id) => `${id} delayed`);
-      run.expect('the phone reads', read.sort(), expected.sort());
+      const expected = unreceived.splice(0).map((id) => `${id} delayed`);
+      run.expect('the phone reads', read, expected);
       phone.stream.readAt(0);
     }
 
-    async function end({ stream }: Session, refused: readonly StoreRequest['op'][]): Promise<void> {
-      const [first] = unreceived;
-      const isRefused = refused.length > 0 && first !== undefined && archive.has(first);
-      run.say(`the phone's session ends${isRefused ? `, and the store refuses ${first}` : ''}`);
-      if (isRefused) {
-        for (const op of refused) faults.fail(op);
-        returned.push(`${unreceived.shift()} internal-server-error`);
-      }
+    async function end({ stream }: Session, isRefused: boolean): Promise<void> {
+      run.say(`the phone's session ends${isRefused ? ', and the store refuses the next save' : ''}`);
+      if (isRefused) faults.fail('inbox.save');
       stream.cut('reset');
-      stored.push(...unreceived.splice(0));
       phone = undefined;
       await run.rest();
     }
@@ -99,15 +78,15 @@ export const expiry: Model = {
       await random.weighted<() => unknown>([
         [3, () => send(random)],
         [3, () => passHours(random.pick([15, 30]), random.chance(0.3))],
-        [2, () => (phone === undefined ? logIn() : end(phone, random.pick(REFUSED)))],
+        [2, () => (phone === undefined ? logIn() : end(phone, random.chance(0.5)))],
       ])();
       await run.rest();
       const archived = (await scene.archived()).map(({ id }) => id);
       run.expect('the archive has', archived, [...archive.keys()]);
-      run.expect('stored are', (await scene.stored()).sort(), stored.toSorted());
-      run.expect('romeo reads', scene.read(romeo.session), returned.splice(0));
+      run.expect('stored are', await scene.stored(), unreceived);
+      run.expect('romeo reads', scene.read(romeo.session), []);
     }
-    if (phone !== undefined) await end(phone, []);
+    if (phone !== undefined) await end(phone, false);
     await logIn();
     device.session?.stream.readAt(Infinity);
     // Within ten minutes the server doesn't look again: a request that is held would be counted at the end.

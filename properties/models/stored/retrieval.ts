@@ -72,7 +72,8 @@ class Scene extends Stage {
 
   async show(session: Session): Promise<void> {
     this.broadcast(session, 0);
-    await this.settle();
+    // With a short page, the next message waits until the client has acknowledged its answers.
+    await this.run.rest();
     const hidden = this.visibleTo(session).filter((each) => !this.shown.includes(each));
     this.run.expect(`${session.name} reads at its presence`, this.messages(session), labelsOf(hidden));
     this.noteRemoved(session, hidden);

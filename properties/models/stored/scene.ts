@@ -65,7 +65,7 @@ export class Scene extends Stage {
     return this.read(session).map((summary) => summary.replace(/ .*/, ''));
   }
 
-  /** What is stored for Juliet, such as "m1" and "m2 aside". */
+  /** What the store keeps for Juliet, such as "m1", which no client has received, and "m2 aside". */
   async stored(): Promise<string[]> {
     const { messages } = await this.store.perform({ op: 'offline.read', account: JULIET, after: 0, maxBytes: 1e9 });
     return messages.map((message) => `${idOf(message)}${message.aside === undefined ? '' : ' aside'}`);

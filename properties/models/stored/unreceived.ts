@@ -2,26 +2,27 @@
 import type { Store } from '../../../src/core/store/store.ts';
 import type { Session } from '../../simulator/client/session.ts';
 import type { Random } from '../../random/world/random.ts';
-import { JULIET } from '../cast.ts';
+import { JULIET, SETTLED_MS, patient } from '../cast.ts';
 import type { Model } from '../model.ts';
 import { Scene } from './scene.ts';
 
-/** What a recovery asks of the store. */
-const RECOVERY = ['note.list', 'offline.read', 'archive.read', 'offline.append'] as const;
-/** Longer than the server waits before it asks who has received a message, and shorter than before it sends `<r/>`. */
-const NOTED_MS = 700;
+/** What a recovery and the first login ask of the store. */
+const RECOVERY = ['note.list', 'inbox.load', 'inbox.read'] as const;
+/** Longer than the server waits before it saves a ledger, and shorter than before it sends `<r/>`. */
+const SAVED_MS = 700;
 /** What a client has received so long before a crash does not come again, however much has followed it. */
 const LAG_MS = 2_500;
 const CHAT_PAUSE_MS = 400;
+
+const inOrder = (ids: string[]): string[] => ids.toSorted((a, b) => Number(a.slice(1)) - Number(b.slice(1)));
 
 export const unreceivedMessages: Model = {
   number: 'T15',
   name: 'what no client has received is stored',
   statement:
-    'After the end of a session, a stop or a crash, the store has exactly the archived messages that no client has '
-    + 'received, in order and beyond its limit. Only what a socket gives back after the end of its session comes '
-    + 'late. A recovery that the store refuses is made up for. In a steady chat, a crash repeats only the last '
-    + 'seconds.',
+    'The store has exactly the messages that no client has received, in order and beyond its limit, also after the '
+    + 'end of a session, a stop or a crash. A start at which the store fails loses nothing. In a steady chat, a crash '
+    + 'repeats only the last seconds.',
   spec: ['XEP-0198 §4', 'XEP-0359 §3'],
   histories: 50,
   async play(run) {
@@ -29,7 +30,7 @@ export const unreceivedMessages: Model = {
     const [limit, acrossRestarts] = [run.random.pick([3, 1_000]), run.random.chance(0.5)];
     // The model sends nothing stored before presence, and any timer can prolong the rest behind a login.
     const config = { 'offline.limit': limit, 'resumption.acrossRestarts': acrossRestarts, 'offline.waitMs': 60_000 };
-    const settings = { config, sizes: run.sizes('recoveryPage'), bufferBytes: 4_096 };
+    const settings = { config: { ...patient, ...config }, bufferBytes: 4_096 };
     const scene = await new Scene(run).start(settings, { pageSize: run.random.between(1, 3) });
     const { faults, site, world } = scene;
     // Without acknowledgements a message counts as received once the socket has taken it; a long one doesn't fit.
@@ -42,20 +43,19 @@ export const unreceivedMessages: Model = {
     const [stored, unreceived, reads]: [string[], string[], string[]] = [[], [], []];
 
     function judgeReads(): void {
-      // What a dead socket gives back is stamped with that time: the server has kept no record of it.
-      const read = scene.read(phone).map((each) => (content === 'long' ? each.replace(/stamped .*/, 'delayed') : each));
-      run.expectReads('the phone reads', read, reads.splice(0));
+      run.expectReads('the phone reads', scene.read(phone), reads.splice(0));
     }
 
     async function judge(): Promise<void> {
       await run.rest();
       judgeReads();
-      run.expect('stored are', await scene.stored(), stored);
+      run.expect('stored are', await scene.stored(), inOrder([...stored, ...unreceived]));
     }
 
     function send(isBare: boolean): void {
       const id = scene.post(isBare ? JULIET : device.jid, { content });
       if (phone === undefined || (isBare && phone.hasOptedOut)) stored.push(...(stored.length < limit ? [id] : []));
+      else if (stored.length >= 2 * limit) run.say(`${id} bounces`);
       else if (isAsleep) unreceived.push(id);
       else reads.push(`${id} identified`);
     }
@@ -77,13 +77,13 @@ export const unreceivedMessages: Model = {
     async function fallAsleep(random: Random, { stream, counts }: Session, mayStall = true): Promise<void> {
       const isLate = counts !== undefined && scene.romeo.session !== undefined && random.chance(0.5);
       if (isLate) send(false);
-      await world.loop.pass(NOTED_MS);
+      await world.loop.pass(SAVED_MS);
       run.say('the phone stops reading');
       stream.readAt(0);
       isAsleep = true;
       for (let count = random.between(1, 2); count > 0; count -= 1) {
-        // The server asks who has received what, while the last message is still on its way to the archive.
-        if (mayStall && count === 1 && random.chance(0.6)) site.disk.stall(2 * NOTED_MS);
+        // The ledger is saved while the last message is still on its way to the archive.
+        if (mayStall && count === 1 && random.chance(0.6)) site.disk.stall(2 * SAVED_MS);
         send(false);
         await world.loop.pass(100);
       }
@@ -100,19 +100,12 @@ export const unreceivedMessages: Model = {
     }
 
     function lose(): void {
-      stored.push(...unreceived.splice(0));
+      stored.push(...inOrder([...stored.splice(0), ...unreceived.splice(0)]));
       [phone, isAsleep] = [undefined, false];
     }
 
-    /** The session is about to end before its socket dies. What waits behind a full socket is stored then, and what
-     *  the socket gives back is `late` (docs/explanation/failure-model.md). */
-    function expectLate(): void {
-      if (management !== 'none') return;
-      const isWritten = (id: string): boolean => scene.fatesOf(id).length > 0;
-      unreceived.sort((a, b) => Number(isWritten(a)) - Number(isWritten(b)));
-    }
-
     async function end({ stream }: Session): Promise<void> {
+      await run.rest(SETTLED_MS);
       if (management === 'none' && isAsleep) run.say('the phone loses its connection');
       else await scene.leave(device.sessions.at(-1) as Session);
       stream.cut('reset');
@@ -120,8 +113,8 @@ export const unreceivedMessages: Model = {
     }
 
     async function stop(): Promise<void> {
+      await run.rest(SETTLED_MS);
       const isSaved = acrossRestarts && management === 'resumption' && phone !== undefined;
-      expectLate();
       if (management === 'none') phone?.stream.cut(isAsleep ? 'reset' : 'hang-up');
       site.restart('SIGTERM', () => run.say('the server stops'));
       await run.rest();
@@ -140,10 +133,7 @@ export const unreceivedMessages: Model = {
       const leaving =
         phone?.stream.state === 'open' && random.chance(management === 'none' ? 0.5 : 0.1) ? phone : undefined;
       if (leaving !== undefined && !isAsleep) await fallAsleep(random, leaving, false);
-      if (leaving !== undefined) {
-        expectLate();
-        await scene.leave(leaving);
-      }
+      await scene.leave(leaving);
       judgeReads();
       const refused = random.chance(0.5) ? random.pick(RECOVERY) : undefined;
       const isPrompt = refused !== undefined && leaving === undefined && stored.length === 0;
@@ -160,13 +150,13 @@ export const unreceivedMessages: Model = {
       faults.heal();
       site.clockSkewMs += backMs;
       if (!isPrompt) return;
-      // The phone is back before the recovery is over, which must not repeat the new server's own message.
+      // The new server's own message follows those that the crash has left.
       run.say('the phone logs in at once');
       device.online((session) => session.broadcast(0));
       await world.loop.pass(200);
       phone = device.session;
-      send(true);
       reads.push(...stored.splice(0).map((id) => `${id} identified delayed`));
+      send(true);
     }
 
     async function crashInChat(random: Random, session: Session): Promise<void> {
@@ -187,9 +177,9 @@ export const unreceivedMessages: Model = {
     /** A client confirms all that it was sent, but a message has not been sent yet. */
     async function crashWhileHeld(): Promise<void> {
       await scene.logIn(device);
-      faults.hold('offline.read');
+      faults.hold('inbox.read');
       stored.push(scene.post(JULIET, { content }));
-      await world.loop.pass(3 * NOTED_MS);
+      await world.loop.pass(3 * SAVED_MS);
       site.restart('SIGKILL', () => run.say('the server crashes while the message waits behind the stored ones'));
       faults.heal();
       device.session?.stream.cut('reset');
@@ -223,7 +213,7 @@ export const unreceivedMessages: Model = {
         [isAsleep ? 3 : session === undefined ? 0.5 : 2, () => crash(random)],
         [session === undefined && stored.length > 0 ? 2 : 0, crashWhileHeld],
         [session !== undefined && !isAsleep ? 1 : 0, () => crashInChat(random, session as Session)],
-        [session === undefined && management === 'none' ? 2 : 0, () => losePages(random)],
+        [session === undefined && management === 'none' && limit > 3 ? 2 : 0, () => losePages(random)],
         [session === undefined ? 0 : 0.7, stop],
       ])();
       await judge();

@@ -3,7 +3,6 @@ import { describe, expect, test } from 'vitest';
 import { JULIET } from '../../../properties/models/cast.ts';
 import { checkModel } from '../../../properties/models/check.ts';
 import { slowStoreChangesNothing } from '../../../properties/models/delivery/bursts.ts';
-import { decidedAgain, decidedWhenArchived } from '../../../properties/models/delivery/changes.ts';
 import { archivedOnce } from '../../../properties/models/delivery/rooms.ts';
 import { Scene } from '../../../properties/models/delivery/scene.ts';
 import { followsTheTables } from '../../../properties/models/delivery/tables.ts';
@@ -18,12 +17,6 @@ describe.each([
     fault: /error .* conflict/,
   },
   { model: slowStoreChangesNothing, wrong: backwards(/^<message/), fault: / reads/ },
-  {
-    model: decidedWhenArchived,
-    wrong: without(/<received xmlns="urn:xmpp:carbons:2".*<stanza-id/),
-    fault: /"received .* #1"/,
-  },
-  { model: decidedAgain, wrong: without(/^<message.*<delay (?!.*Offline)/), fault: / reads/ },
   { model: archivedOnce, wrong: without(/^<message.*<stanza-id.*muc#user/), fault: /"live chat .* #1"/ },
 ])('$model.name', ({ model, wrong, fault }) => {
   test('holds', async () => {

@@ -2,20 +2,14 @@
 import { expect, test } from 'vitest';
 import { boshRequests } from '../../../properties/models/bosh/requests.ts';
 import { checkModel } from '../../../properties/models/check.ts';
-import { decidedAgain } from '../../../properties/models/delivery/changes.ts';
 import { followsTheTables } from '../../../properties/models/delivery/tables.ts';
 import { homesLookLikeOneCore, restartChangesNothing } from '../../../properties/models/homes/moved.ts';
 import type { Model } from '../../../properties/models/model.ts';
 import { contactsElsewhere } from '../../../properties/models/presence/contacts.ts';
 import type { RunOptions } from '../../../properties/models/run.ts';
-import { deadSocket } from '../../../properties/models/slow-readers/dead-socket.ts';
-import { slices } from '../../../properties/models/slow-readers/limits.ts';
 
 // A failure prints its variations, which go behind the seed.
 test.each<[string, Model, number, RunOptions['variations']?]>([
-  ['a late message does not make an older one timely', deadSocket, 1171275782],
-  ['each message that a socket gives back takes its former position', deadSocket, 1812469231],
-  ['a message whose addressee has ended goes also to who has a later one', deadSocket, 864780759],
   ['a restored session that has opted out leaves messages aside', restartChangesNothing, 88001204],
   ['no acknowledgement crosses the request for a page', restartChangesNothing, 75060134],
   ['the stanza ids of a temporary room differ by their time', homesLookLikeOneCore, 461760196],
@@ -30,10 +24,7 @@ test.each<[string, Model, number, RunOptions['variations']?]>([
   ['that to a probe for a full JID has no time to wait for', contactsElsewhere, 510435626],
   ['the refusal of a doubled request does not overtake its answer', boshRequests, 5005, { store: 'batched' }],
   ['nor does its reset when the process ends', boshRequests, 1442565542, { store: 'batched' }],
-  ['a carbon without presence leaves its message to the others', decidedAgain, 1703456792, { contacts: 'both' }],
   ['a far room returns a message to an absent user with lists', followsTheTables, 1583159414],
-  ['a message that has waited long for a full socket has its time', slices, 1583066364],
-  ['a client has had what is stored, although it blocks the sender', decidedAgain, 1747439256, { contacts: 'none' }],
 ])('%s', async (_what, model, seed, variations = {}) => {
   expect(await checkModel(model, seed, { variations })).toBeUndefined();
 });

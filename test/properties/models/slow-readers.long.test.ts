@@ -2,12 +2,11 @@
 import { describe, expect, test } from 'vitest';
 import { checkModel } from '../../../properties/models/check.ts';
 import type { RunOptions } from '../../../properties/models/run.ts';
-import { deadSocket } from '../../../properties/models/slow-readers/dead-socket.ts';
 import { reportedFates } from '../../../properties/models/slow-readers/fates.ts';
 import { firstPresence } from '../../../properties/models/slow-readers/first-presence.ts';
 import { fullSocket } from '../../../properties/models/slow-readers/full-socket.ts';
-import { accountLimit, serverLimit, slices } from '../../../properties/models/slow-readers/limits.ts';
-import { backwards, forgetsUnsent, without } from '../simulator/wrong-servers.ts';
+import { accountLimit, serverLimit } from '../../../properties/models/slow-readers/limits.ts';
+import { without } from '../simulator/wrong-servers.ts';
 
 const ignoring = (inputs: RegExp): RunOptions => ({
   wrapCore: (core) => ({
@@ -22,12 +21,10 @@ const neverPauses: RunOptions = {
 };
 
 describe.each([
-  { model: fullSocket, wrong: ignoring(/congested/), fault: /^(held back|the end of)/ },
+  { model: fullSocket, wrong: ignoring(/congested/), fault: /^the end of/ },
   { model: firstPresence, wrong: without(/^<presence .*<status>/), fault: /^the phone reads/ },
-  { model: deadSocket, wrong: forgetsUnsent, fault: / reads|^the reports/ },
   { model: accountLimit, wrong: without(/resource-constraint/), fault: /^stream errors/ },
   { model: serverLimit, wrong: neverPauses, fault: /^not read from/ },
-  { model: slices, wrong: backwards(/^<message/), fault: /^the desk reads/ },
   { model: reportedFates, wrong: without(/<service-unavailable/), fault: /^errors/ },
 ])('$model.name', ({ model, wrong, fault }) => {
   test('holds', async () => {

@@ -3,7 +3,6 @@ import { expect, test } from 'vitest';
 import { checkModel } from '../../../properties/models/check.ts';
 import type { Model } from '../../../properties/models/model.ts';
 import type { RunOptions } from '../../../properties/models/run.ts';
-import { copiesUnderWay } from '../../../properties/models/slow-readers/overflow.ts';
 import { expiry } from '../../../properties/models/stored/expiry.ts';
 import { guests, guestsLeaveNothing } from '../../../properties/models/stored/guests.ts';
 import { fetchedMessages } from '../../../properties/models/stored/retrieval.ts';
@@ -16,13 +15,12 @@ const changing = (op: string, change: object): RunOptions =>
   wrongStore(op, (request: object, perform) => perform({ ...request, ...change } as never));
 
 const cases: readonly (readonly [Model, wrong: string, RunOptions])[] = [
-  [unreceivedMessages, 'lists no notes', wrongStore('note.list', () => [])],
+  [unreceivedMessages, 'saves no ledger', wrongStore('inbox.save', () => 0)],
   [expiry, 'lets go of everything', changing('archive.expire', { before: Infinity })],
-  [fetchedMessages, 'ignores the ranges', changing('offline.remove', { ranges: undefined })],
-  [shortCounts, 'removes nothing', changing('offline.remove', { ranges: [] })],
+  [fetchedMessages, 'saves no ledger', wrongStore('inbox.save', () => 0)],
+  [shortCounts, 'saves no ledger', wrongStore('inbox.save', () => 0)],
   [guests, 'archives nothing', changing('archive.append', { entries: [] })],
   [guestsLeaveNothing, 'lists no notes', wrongStore('note.list', () => [])],
-  [copiesUnderWay, 'stores what it is to set aside', changing('offline.append', { aside: undefined })],
   [returnedErrors, 'archives nothing', changing('archive.append', { entries: [] })],
 ];
 
