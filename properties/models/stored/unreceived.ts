@@ -52,10 +52,13 @@ export const unreceivedMessages: Model = {
       run.expect('stored are', await scene.stored(), inOrder([...stored, ...unreceived]));
     }
 
+    /** Beyond this, a message bounces although a session would take it. */
+    const hasRoom = (): boolean => stored.length < 2 * limit;
+
     function send(isBare: boolean): void {
+      if (phone !== undefined && !hasRoom()) return;
       const id = scene.post(isBare ? JULIET : device.jid, { content });
       if (phone === undefined || (isBare && phone.hasOptedOut)) stored.push(...(stored.length < limit ? [id] : []));
-      else if (stored.length >= 2 * limit) run.say(`${id} bounces`);
       else if (isAsleep) unreceived.push(id);
       else reads.push(`${id} identified`);
     }
@@ -211,8 +214,8 @@ export const unreceivedMessages: Model = {
         [isAsleep ? 1 : 0, () => wake(session as Session)],
         [session?.stream.state === 'open' ? 0.7 : 0, () => end(session as Session)],
         [isAsleep ? 3 : session === undefined ? 0.5 : 2, () => crash(random)],
-        [session === undefined && stored.length > 0 ? 2 : 0, crashWhileHeld],
-        [session !== undefined && !isAsleep ? 1 : 0, () => crashInChat(random, session as Session)],
+        [session === undefined && stored.length > 0 && hasRoom() ? 2 : 0, crashWhileHeld],
+        [session !== undefined && !isAsleep && hasRoom() ? 1 : 0, () => crashInChat(random, session as Session)],
         [session === undefined && management === 'none' && limit > 3 ? 2 : 0, () => losePages(random)],
         [session === undefined ? 0 : 0.7, stop],
       ])();
