@@ -106,7 +106,8 @@ export class Monitors {
     core.observe({
       onTransition: (transition) => {
         const { machine, of, event, from, to } = transition;
-        if (isUsualDelivery(transition)) return;
+        // A busy account saves its ledger twice a second. No monitor needs these steps, and they would fill the ring.
+        if (machine === 'ledger') return;
         if (from !== to) this.#keep(of, event.type, { machine, from, to });
         for (const watched of moving) this.#move(watched, transition);
       },
@@ -223,10 +224,6 @@ export class Monitors {
     this.#next = (this.#next + 1) % MOST_STEPS;
   }
 }
-
-/** The steps that nearly every message takes. No monitor needs them, and they would fill the ring. */
-const isUsualDelivery = ({ machine, from, to }: Transition): boolean =>
-  machine === 'inbox' && (from === 'accepted' ? to === 'sent' : to === 'written' || to === 'received');
 
 function inWords({ of, type, what }: Step): string {
   if (what === undefined) return `${of} ${type}`;

@@ -21,7 +21,7 @@ export class StoredArrive implements Watch {
   readonly #core: Pick<Core, 'standing'>;
   /** The sessions that are known to fetch stored messages, which are then pushed to nobody (XEP-0013 §2.2). */
   readonly #fetching = new Set<string>();
-  /** The sessions whose delivery machines wait. */
+  /** The sessions whose readers wait. */
   readonly #waiting = new Set<string>();
   /** The accounts for which the store was asked how many messages it has, by request. */
   readonly #counting = new Map<number, string>();
@@ -102,14 +102,14 @@ export class StoredArrive implements Watch {
   }
 
   #noteRequest({ operation, request }: Extract<Effect, { type: 'store' }>): void {
-    if (operation.op === 'offline.read' || operation.op === 'inbox.read' || operation.op === 'account.remove') {
+    if (operation.op === 'inbox.read' || operation.op === 'account.remove') {
       this.#isUnread.set(operation.account, false);
       this.#newestCount.delete(operation.account);
     } else if (operation.op === 'account.read' && this.#sessions.of(operation.account).length === 0) {
       // While the account has sessions, the count includes the messages that are on their way to one.
       this.#counting.set(request, operation.account);
       this.#newestCount.set(operation.account, request);
-    } else if (!('aside' in operation) || operation.aside === undefined) {
+    } else {
       for (const account of storedFor(operation)) {
         this.#isUnread.set(account, true);
         this.#due.add(account);

@@ -11,9 +11,8 @@ const connectionFiles =
 
 /** The code in which a message can wait or a route can end. */
 const areas: Readonly<Record<string, RegExp>> = {
-  // No history can choose the log (decision 0056), so its files count only once it is the default.
   'core: messages, presence, sessions, streams, routing':
-    /\/(machines\/messages|src\/core\/(messages|presence|host|sessions|streams|routing))\/(?!log[/-])/,
+    /\/(machines\/(inbox|sessions)|src\/core\/(messages|presence|host|sessions|streams|routing))\//,
   'runtime: connections and driver': new RegExp(
     `/(src/runtime/((connection|driver)/)?(${connectionFiles})|machines/streams/pulse)\\.ts$`,
   ),

@@ -1,8 +1,9 @@
 /** Which stanzas each server has in its memory and in its store, and so which of them a restart or a refused request
  *  destroys. Not here: whether that may lose them (../specification/custody.ts). @module */
 import { parse } from 'ltx';
+import { RangeSet } from '../../../machines/inbox/range-set.ts';
 import type { ArchiveOutcome } from '../../../src/core/store/archive-operations.ts';
-import type { StoreRequest } from '../../../src/core/store/store.ts';
+import type { StoreReply, StoreRequest } from '../../../src/core/store/store.ts';
 import { bareOf } from '../specification/log.ts';
 import type { Connection, Event, Stanza } from '../specification/log.ts';
 import type { Failure } from '../failures.ts';
@@ -21,6 +22,8 @@ export class Holdings {
   readonly #held = new Map<string, { readonly site: string; readonly stanza: Stanza }>();
   /** By owner and number. */
   readonly #archived = new Map<string, Stanza | undefined>();
+  /** By owner and position, until a ledger sets them aside. */
+  readonly #logs = new Map<string, Map<number, Stanza | undefined>>();
 
   constructor(messages: Messages, record: (event: Event) => void) {
     this.#messages = messages;
@@ -45,40 +48,56 @@ export class Holdings {
       if (stanza !== undefined && as !== undefined) this.#record({ type: 'committed', site, stanza, as });
     };
     const named = this.#namedIn(request);
-    if (request.op === 'offline.append' && reply === 'stored') commit(named[0], request.aside ? 'aside' : 'offline');
-    if (request.op === 'offline.append' && reply === 'full' && !request.aside) commit(named[0], 'full');
-    if (request.op === 'inbox.save') for (const stanza of named) commit(stanza, 'logged');
+    if (request.op === 'offline.append' && reply === 'stored') commit(named[0], 'offline');
+    if (request.op === 'offline.append' && reply === 'full') commit(named[0], 'full');
+    if (request.op === 'inbox.read') {
+      for (const text of (reply as StoreReply<'inbox.read'>).messages)
+        this.#logOf(request.account).set(text.sequence, this.#stanzaIn(text));
+    } else if (request.op === 'inbox.save') {
+      const [log, aside] = [this.#logOf(request.account), new RangeSet(request.ledger.aside)];
+      for (const [index, { position }] of request.texts.entries()) log.set(position, named[index]);
+      for (const stanza of named) commit(stanza, 'logged');
+      for (const [position, stanza] of log) if (aside.has(position) && log.delete(position)) commit(stanza, 'aside');
+    }
     for (const [index, { owner, log }] of request.op === 'archive.append' ? request.entries.entries() : []) {
       const outcome = (reply as ArchiveOutcome[])[index];
       if (typeof outcome !== 'object') continue;
       this.#archived.set(`${owner} ${outcome.id}`, named[index]);
-      if (log !== undefined) commit(named[index], 'logged');
-      else commit(named[index], outcome.waits === true ? 'offline' : outcome.id === 0 ? 'full' : undefined);
+      if (log !== undefined) this.#logOf(owner).set(log.position, named[index]);
+      commit(named[index], log ? 'logged' : outcome.waits === true ? 'offline' : outcome.id === 0 ? 'full' : undefined);
     }
   }
 
-  /** A store has refused a request. One that names no stanza, such as a note of what waits for an account, or the
-   *  removal of a page, touches all that the server has for its accounts. */
+  /** A store has refused a request. One that names no stanza, such as the reading of a page, touches all that
+   *  the server has for its accounts. So does a save, which has the ledger of them all. */
   refused(request: StoreRequest, failure: Failure): void {
     const { at: site, concerns } = failure;
     const named = this.#namedIn(request).filter((stanza) => stanza !== undefined);
     const isConcerned = (stanza: Stanza): boolean => !concerns?.size || concerns.has(ownerOf(stanza));
     const isAboutMessages = /^(note|offline|inbox|archive\.read|account|privacy\.read)/.test(request.op);
-    const stanzas = named.length > 0 || !isAboutMessages ? named : this.#heldAt(site).filter(isConcerned);
+    const isOfNamed = (named.length > 0 && request.op !== 'inbox.save') || !isAboutMessages;
     for (const stanza of named) this.#hold({ site }, stanza);
+    const stanzas = isOfNamed ? named : this.#heldAt(site).filter(isConcerned);
     this.#record({ type: 'destroyed', failure, stanzas });
   }
 
   #namedIn(request: StoreRequest): (Stanza | undefined)[] {
     if (this.#messages.size === 0) return [];
-    const stanzaOf = ({ xml }: { readonly xml: string }): Stanza | undefined =>
-      messageItemOf(parse(xml), this.#messages);
+    const stanzaOf = (text: { readonly xml: string }): Stanza | undefined => this.#stanzaIn(text);
     if (request.op === 'archive.append') return request.entries.map(stanzaOf);
     if (request.op === 'inbox.save') return request.texts.map((text) => ('xml' in text ? stanzaOf(text) : undefined));
     if (request.op !== 'offline.append') return [];
     return [
       request.archived === undefined ? stanzaOf(request) : this.#archived.get(`${request.account} ${request.archived}`),
     ];
+  }
+
+  #stanzaIn({ xml }: { readonly xml: string }): Stanza | undefined {
+    return this.#messages.size === 0 ? undefined : messageItemOf(parse(xml), this.#messages);
+  }
+
+  #logOf(owner: string): Map<number, Stanza | undefined> {
+    return this.#logs.getOrInsertComputed(owner, () => new Map());
   }
 
   #hold({ site }: Pick<Connection, 'site'>, stanza: Stanza): void {

@@ -106,7 +106,7 @@ export class Recorder {
   }
 
   /** The events wait for the effects of their step, which name its new sessions. */
-  #watchAccounts({ connections }: Process, core: Core): { events: Event[]; note(account: BareJid): void } {
+  #watchAccounts({ site, connections }: Process, core: Core): { events: Event[]; note(account: BareJid): void } {
     const { accounts, steps } = kernelIn(core) as Kernel;
     const [events, last, { observer }] = [[] as Event[], new Map<string, string>(), steps];
     const note = (account: BareJid): void => {
@@ -133,6 +133,14 @@ export class Recorder {
         if (message?.target !== 'account' || (type === 'error' && message.type !== type)) return;
         note(bareOf(to) as BareJid);
         events.push({ type: 'decided', message });
+      },
+      // A log in memory applies the limit, and leaves a message to the store, without a request.
+      onFate: ({ id = '', type, reason }) => {
+        const message = this.#messages.get(id);
+        const as = reason?.code === 'offline' ? 'offline' : reason?.code === 'offline-store-full' ? 'full' : undefined;
+        if (message?.target !== 'account' || as === undefined) return;
+        const isError = type === 'error' && message.type !== type;
+        events.push({ type: 'committed', site, stanza: { message, isError }, as });
       },
     });
     return { events, note };
@@ -202,7 +210,7 @@ export class Recorder {
     else if (input.type === 'stream.broken') {
       if (input.condition === 'resource-constraint') this.record({ type: 'overrun', connection });
       this.record({ type: 'consumed', connection, item: { is: 'stream error' } });
-    } else if (input.type === 'stream.lost') this.record({ type: 'released', connection });
+    } else if (input.type === 'stream.lost') this.record({ type: 'released', connection, end: input.end });
     else if (input.type === 'stream.unsent') this.#returned(connection, input.stanzas);
     else if (input.type === 'stream.blocked') this.record({ type: 'blocked', connection });
     else if (input.type === 'stream.congested') this.record({ type: 'congested', connection });

@@ -62,11 +62,13 @@ export const changedKey = fc.oneof(
   })),
 );
 
-/** Most sizes are lowered together, since a history uses few of them. */
-export const smallSizes = fc.record(
-  Object.fromEntries(base.sizes.map((name) => [name, fc.constantFrom(...valuesOfSize(name))])),
-  { requiredKeys: [] },
-);
+/** Most sizes are lowered together, since a history uses few of them. A name that the core lacks is drawn, so that
+ *  the others keep their values, and is left out. */
+export const smallSizes = fc
+  .record(Object.fromEntries(base.sizes.map((name) => [name, fc.constantFrom(...valuesOfSize(name))])), {
+    requiredKeys: [],
+  })
+  .map((sizes) => Object.fromEntries(Object.entries(sizes).filter(([name]) => name in defaultSizes)));
 
 /** One entry or none, which only the seed and the name decide. */
 function drawEntry<T>(seed: number, name: string, values: readonly T[], probability: number): [string, T][] {

@@ -6,7 +6,7 @@ import type { Context } from './context.ts';
 import { outageOf } from './custody.ts';
 import type { Copy, Tracked } from './custody.ts';
 import type { Moment } from './log.ts';
-import { isForAnySession } from './reach.ts';
+import { isForAnySession, mayBeStored } from './reach.ts';
 import type { Knowledge, Route, Session } from './sessions.ts';
 
 const isAway = ({ isDetached, isStalled }: Route): boolean => isDetached || isStalled;
@@ -32,12 +32,13 @@ export function chosenFor({ message }: Tracked, { routes }: Knowledge): Session[
 
 /** Whether a copy has gone to a session that was chosen. A message that nobody has received follows the sessions when
  *  they change, and one from the store goes to any that has not opted out. */
-function isRightful({ sessions }: Context, tracked: Tracked, { session, written, item }: Copy): boolean {
+function isRightful(context: Context, tracked: Tracked, { session, written, item }: Copy): boolean {
   const { message, account, itself, decisions } = tracked;
   const made = decisions.filter(({ step }) => step <= written.step);
   if (made.some((each) => chosenFor(tracked, each).includes(session))) return true;
-  const since = sessions.knowledgeOf(account, itself.arrived?.step ?? 0, written.step);
-  const isFromStore = item.isDelayed && since.length > 1 && (itself.isStored || itself.failures.length > 0);
+  const since = context.sessions.knowledgeOf(account, itself.arrived?.step ?? 0, written.step);
+  const isFromStore =
+    item.isDelayed && since.length > 1 && (mayBeStored(context, tracked, written.step) || itself.failures.length > 0);
   return since.some(({ routes }) => {
     const named = routes.find(({ jid }) => jid === message.to);
     if (named?.session === session) return true;

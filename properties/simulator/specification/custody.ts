@@ -5,6 +5,7 @@ import type { Excuse } from '../excuses.ts';
 import type { Failure } from '../failures.ts';
 import { bareOf } from './log.ts';
 import type { Connection, Entry, Message, MessageItem, Moment, Premises, Stanza } from './log.ts';
+import { mustBeReopened } from './reopening.ts';
 import { isAvailable } from './sessions.ts';
 import type { Knowledge, Session, Sessions } from './sessions.ts';
 
@@ -19,8 +20,8 @@ export interface Copy {
   readonly written: Moment;
   /** The server keeps it until the client acknowledges it. Any other copy counts as delivered once a socket has it. */
   readonly isCounted: boolean;
-  /** Such another copy has left the process. */
-  isFlushed?: boolean;
+  /** When such another copy has left the process. */
+  flushed?: Moment;
   read?: Moment;
   /** When the server has known that the client has it. */
   confirmed?: Moment;
@@ -43,7 +44,9 @@ export class Custody {
   diverted: Moment | undefined;
   /** Its link has ended before that server had dealt with it, so the one before answers for it still. */
   isCutOff = false;
-  stored: 'offline' | 'aside' | 'logged' | 'full' | undefined;
+  stored: 'offline' | 'logged' | 'full' | undefined;
+  /** A saved ledger has had it for the first client with presence. */
+  wasSetAside = false;
   readonly copies: Copy[] = [];
   /** How often a server has consumed it, by that server and its address. */
   readonly consumptions = new Map<string, number>();
@@ -120,7 +123,7 @@ export class Custodies {
   readonly #closed = new WeakSet<Connection>();
   readonly #unconfirmed = new Set<Copy>();
   /** The connections whose clients read nothing more. */
-  readonly #disconnected = new Set<Connection>();
+  readonly #disconnected = new Map<Connection, Moment>();
 
   constructor(premises: Premises, sessions: Sessions) {
     this.#premises = premises;
@@ -138,6 +141,11 @@ export class Custodies {
   /** Whether a client that has stopped reading will find a copy when it goes on. */
   isInSocket({ connection, read, isReturned }: Copy): boolean {
     return read === undefined && isReturned !== true && !this.#disconnected.has(connection);
+  }
+
+  /** Whether a client still had its end of a connection at some moment. */
+  wasOpen(connection: Connection, { step }: Moment): boolean {
+    return (this.#disconnected.get(connection)?.step ?? Infinity) >= step;
   }
 
   take(entry: Entry): void {
@@ -183,7 +191,7 @@ export class Custodies {
       case 'committed':
         return this.#committed(entry);
       case 'flushed':
-        for (const copy of this.#copiesOn(entry.connection, entry.stanzas)) copy.isFlushed = true;
+        for (const copy of this.#copiesOn(entry.connection, entry.stanzas)) copy.flushed ??= entry;
         return;
       case 'returned':
         for (const copy of this.#copiesOn(entry.connection, entry.stanzas)) copy.isReturned = true;
@@ -208,9 +216,10 @@ export class Custodies {
 
   #committed({ site, stanza, as, step, at }: Extract<Entry, { type: 'committed' }>): void {
     const custody = this.of(stanza);
+    if (as === 'aside') return void (custody.wasSetAside = true);
     custody.stored = as;
-    // A message is set aside as received, so that doesn't bring back one that a dead socket has taken.
-    if (as === 'offline' || (as !== 'full' && custody.loss?.name !== 'dead-socket')) custody.loss = undefined;
+    // A log also keeps what it counts as received, so that doesn't bring back one that a dead socket has taken.
+    if (as === 'offline' || (as === 'logged' && custody.loss?.name !== 'dead-socket')) custody.loss = undefined;
     if ((as === 'offline' || as === 'full') && site === stanza.message.home) this.#divert(stanza, { step, at });
   }
 
@@ -256,7 +265,7 @@ export class Custodies {
   /** A stop waits for the acknowledgement of a client that could resume, unless it saves the session. So a server that
    *  hangs up on a prompt one in haste has no reason for doubt. */
   #disconnect(connection: Connection, now: Moment): void {
-    this.#disconnected.add(connection);
+    this.#disconnected.set(connection, now);
     const { counting, stopped } = this.#sessions.on(connection) ?? {};
     const isPrompt = this.#sessions.paceOf(connection) === 'prompt';
     const isAwaited = counting?.token !== undefined && isPrompt && !this.#premises.savesSessions;
@@ -280,33 +289,21 @@ export class Custodies {
       confirmed !== undefined
       && confirmed.step <= this.#sessions.rest.step
       && session.statesIn(written.step).every(isAvailable)
-      // A store that has refused a request may still have an outdated note of what is unreceived.
+      // A store that has refused a request may still have an outdated ledger.
       && this.#premises.failures.find(['store'], [to], sentAt, confirmed.at) === undefined;
     const isOnlyStored = custody.isStored && custody.copies.length === 0;
     if (isOnlyStored && failure.kind !== 'store') return;
-    if (custody.copies.some(isForgotten) && !(failure.kind === 'crash' && this.#isBehindFullNote(stanza))) return;
+    if (custody.copies.some(isForgotten)) return;
     custody.failures.push(failure);
     custody.loss ??= this.#permittedLoss(stanza, custody, failure);
-  }
-
-  /** Whether more earlier stanzas of its account are unreceived than a note lists. All behind them are recovered. */
-  #isBehindFullNote(stanza: Stanza): boolean {
-    const [{ session, written }] = this.of(stanza).copies as [Copy];
-    const isUnreceived = ({ copies, isStored }: Custody): boolean =>
-      !isStored
-      && copies.every(({ confirmed }) => (confirmed?.step ?? Infinity) > this.#sessions.rest.step)
-      && copies.some((copy) => copy.session.account === session.account && copy.written.step < written.step);
-    const lasting = [...this.all.values()].flatMap(({ message, itself, error }) =>
-      message.isLasting ? [itself, error] : [],
-    );
-    return lasting.filter(isUnreceived).length > (this.#premises.notedMessages ?? Infinity);
   }
 
   /** The failure model. */
   #permittedLoss({ message, isError }: Stanza, custody: Custody, failure: Failure): Excuse | undefined {
     const { kind, at } = failure;
     if (kind === 'connection') {
-      return custody.copies.some(isLostInSocket) ? { name: 'dead-socket', failure } : undefined;
+      const isLost = (copy: Copy): boolean => isLostInSocket(copy) && !mustBeReopened(this.#premises, custody, copy);
+      return custody.copies.some(isLost) ? { name: 'dead-socket', failure } : undefined;
     }
     if (custody.isStored || custody.holder !== at || kind === 'store') return undefined;
     const refusal = custody.failureOf('store');

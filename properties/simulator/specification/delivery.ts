@@ -7,7 +7,7 @@ import type { Skip } from '../skips.ts';
 import type { Context, Ledger } from './context.ts';
 import { outageOf, resendingOf } from './custody.ts';
 import type { Copy, Tracked } from './custody.ts';
-import { mayFindNobody } from './reach.ts';
+import { mayBeStored, mayFindNobody } from './reach.ts';
 import { isAvailable, isEligible } from './sessions.ts';
 import type { Session } from './sessions.ts';
 
@@ -82,7 +82,7 @@ function mayKeep(context: Context, tracked: Tracked, keeper: Session, reader: Se
   // What was in the process when the reader came goes to it, whatever the priorities (decision 0045).
   const kept = itself.copies.find((copy) => copy.session === keeper && !copy.isCounted);
   if (kept !== undefined)
-    return kept.isFlushed === true || message.to === keeper.jid || kept.written.step >= reader.begun.step;
+    return kept.flushed !== undefined || message.to === keeper.jid || kept.written.step >= reader.begun.step;
   const priorities = keeper.statesIn(itself.arrived?.step ?? 0, Infinity).map(({ priority = -1 }) => priority);
   const isInTheWay = (other: Tracked): boolean =>
     other.number <= number
@@ -102,8 +102,12 @@ const isThere = ({ itself }: Tracked, session: Session): boolean =>
 const hasFetchedSince = (session: Session, step: number): boolean =>
   session.isFetching && session.statesIn(step, Infinity).some(({ route }) => route === 'connected');
 
+const mayAwaitFetch = (context: Context, tracked: Tracked): boolean =>
+  tracked.itself.wasSetAside || mayBeStored(context, tracked);
+
 /** Whether a session has taken messages, and nothing has failed, for as long as stored ones may wait (DESIGN D17). */
-function hasWaited({ premises, sessions }: Context, { message, itself }: Tracked, session: Session): boolean {
+function hasWaited(context: Context, tracked: Tracked, session: Session): boolean {
+  const [{ premises, sessions }, { message }] = [context, tracked];
   const waitMs = premises.offlineWaitMs + premises.timerLatenessMs;
   const isQuiet = (session.requested?.step ?? 0) <= (sessions.restBefore(waitMs)?.step ?? 0);
   const start = sessions.restBefore(isQuiet ? waitMs : MOST_WAITS * waitMs);
@@ -112,7 +116,7 @@ function hasWaited({ premises, sessions }: Context, { message, itself }: Tracked
     && !start.stalled.has(session.connection)
     && premises.failures.isHealed([message.from, message.to], start.at)
     && session.statesIn(start.step, Infinity).every(isEligible)
-    && !(itself.isStored && sessions.of(session.account).some((other) => hasFetchedSince(other, start.step)))
+    && !(sessions.of(session.account).some((other) => hasFetchedSince(other, start.step)) && mayAwaitFetch(context, tracked))
   );
 }
 
@@ -122,11 +126,11 @@ function waitOf(context: Context, tracked: Tracked, isOwed: (session: Session) =
   const { message, account, itself, sender, isAccepted } = tracked;
   if (isAccepted !== true || !premises.failures.isHealed([message.from, message.to], sessions.rest.at))
     return 'under-way';
-  if (itself.copies.some((copy) => copy.isFlushed === true && custodies.isInSocket(copy))) return 'connection-lost';
+  if (itself.copies.some((copy) => copy.flushed !== undefined && custodies.isInSocket(copy))) return 'connection-lost';
   const own = sessions.of(account);
   // Unreceived stored messages are pushed to nobody while a client fetches them (XEP-0013 §2.2).
-  if (itself.isStored && own.some(({ isFetching, latest }) => isFetching && latest.route === 'connected'))
-    return 'fetching';
+  const isAnyFetching = own.some(({ isFetching, latest }) => isFetching && latest.route === 'connected');
+  if (isAnyFetching && mayAwaitFetch(context, tracked)) return 'fetching';
   const isAnyAway = own.some((session) => sessions.isStalled(session) || session.latest.route === 'detached');
   if (mayBeReturned(context, tracked)) {
     if (sender === undefined || !sessions.isResponsive(sender)) return 'sender-away';

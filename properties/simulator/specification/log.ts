@@ -111,6 +111,9 @@ export interface Known {
 /** How a client has read a connection, at its worst. */
 export type Pace = 'prompt' | 'slow' | 'stopped';
 
+/** The last that a server has heard of a connection: a closing tag or a FIN, a reset, or nothing. */
+export type LineEnd = 'orderly' | 'reset' | 'silence';
+
 /** Where a history stands at a rest. `healed`: nothing fails any more, and all deadlines have passed. `last login`:
  *  every account has had a new, available client since. `archives`: these have read their archives. `empty`: everybody
  *  has left. */
@@ -140,13 +143,15 @@ export type Event =
       readonly stanzas: readonly Stanza[];
       readonly inDoubt: number;
     }
-  /** A server has no more use for a connection, or more than `limits.maxQueuedBytes` wait for its client. */
-  | { readonly type: 'released' | 'overrun'; readonly connection: Connection }
+  /** A server has no more use for a connection. */
+  | { readonly type: 'released'; readonly connection: Connection; readonly end?: LineEnd | undefined }
+  /** More than `limits.maxQueuedBytes` wait for a client. */
+  | { readonly type: 'overrun'; readonly connection: Connection }
   /** A client has begun to read slowly, or has stopped. Its connection has ended, perhaps under it. */
   | { readonly type: 'slowed'; readonly connection: Connection; readonly pace: Pace }
   | { readonly type: 'disconnected'; readonly connection: Connection; readonly isCut?: boolean }
-  /** A store keeps a stanza for an absent user or for one with presence, or has said that it has no room for it.
-   *  `logged` says nothing of who is there: a log has each message that the archive or a save has taken. */
+  /** A store keeps a stanza for an absent user or for one with presence, or there is no room for it. `logged` says
+   *  nothing of who is there: a log has each message that the archive or a save has taken. */
   | {
       readonly type: 'committed';
       readonly site: string;
@@ -203,8 +208,6 @@ export interface Premises {
   readonly lingerMs: number;
   /** How long stored messages wait for a client without presence; Infinity where that is switched off. */
   readonly offlineWaitMs: number;
-  /** How many unreceived messages of an account its note for a crash lists; all, if it is missing. */
-  readonly notedMessages?: number;
   /** How late a timer of a server may fire. */
   readonly timerLatenessMs: number;
   /** The injected failures, with the time that the servers have to recover from each. */

@@ -8,6 +8,7 @@ import type { Failure } from '../failures.ts';
 import type { Context } from './context.ts';
 import { outageOf, resendingOf } from './custody.ts';
 import type { Copy, Custody, Tracked } from './custody.ts';
+import { mayBeReopened } from './reopening.ts';
 import { endOf, isAvailable, endsUncounted } from './sessions.ts';
 import type { Session } from './sessions.ts';
 
@@ -45,6 +46,13 @@ const hasEndedUnconfirmed = ({ session, confirmed }: Copy, { session: other, wri
   && (confirmed?.step ?? Infinity) > step
   && session.statesIn(step).some(({ route }) => route !== 'connected');
 
+/** Why a copy comes again behind one whose receipt the end of its line has taken back (DESIGN D33). */
+function reopeningOf({ premises, custodies }: Context, first: Copy, again: Copy): 'reopened' | 'mute' | undefined {
+  const { released, lineEnd } = first.session;
+  if (released === undefined || released.step > again.written.step || !mayBeReopened(premises, first)) return undefined;
+  return lineEnd === 'silence' && custodies.wasOpen(first.connection, released) ? 'mute' : 'reopened';
+}
+
 /** Several clients may get one message. But none gets it twice, and a later one doesn't once the user has it. */
 function repeats({ message, sender }: Tracked, first: Copy, again: Copy): boolean {
   if (first.session === again.session) return true;
@@ -61,6 +69,8 @@ export function judgeOnce(context: Context, tracked: Tracked, copy: Copy): void 
   const ledger = context.ledgers[message.isFromProgram ? 'programs' : 'once'];
   const readings = liveReadingsOf(isError ? error : itself);
   const first = readings.slice(0, readings.indexOf(copy)).findLast((each) => repeats(tracked, each, copy));
+  const reopening = first && reopeningOf(context, first, copy);
+  if (reopening !== undefined) return ledger.allow(reopening);
   if (first !== undefined) {
     const what = isError ? 'is bounced twice' : `is read by ${first.session.name}, and again by ${copy.session.name}`;
     return ledger.check(`${message.name} ${what}`, () =>
@@ -82,15 +92,19 @@ export function judgeLaterLogins(context: Context, tracked: Tracked): void {
   const [own, readings] = [context.sessions.of(account), liveReadingsOf(itself)];
   for (const later of own) {
     const isNewName = own.find(({ jid }) => jid === later.jid) === later && !hasHadEarlier(context, tracked, later);
-    const first = readings.find(
+    const earlier = readings.filter(
       ({ session, confirmed }) =>
         (isNewName || session.jid === later.jid) && (confirmed?.step ?? Infinity) < later.begun.step,
     );
-    if (first === undefined) continue;
     const again = readings.find(({ session }) => session === later);
+    const reopenings = earlier.map((copy) => again && reopeningOf(context, copy, again));
+    const first = earlier[Math.max(0, reopenings.indexOf(undefined))];
+    if (first === undefined) continue;
+    const reopening = reopenings[earlier.indexOf(first)];
     const wasAvailable = later.statesIn(0, again?.written.step ?? Infinity).some(isAvailable);
     const fault = again && `${message.name} is read by ${first.session.name}, and again by ${later.name}`;
     if (wasAvailable) context.ledgers.laterLogins.allow('kept-for-presence');
+    else if (reopening !== undefined) context.ledgers.laterLogins.allow(reopening);
     else context.ledgers.laterLogins.check(fault, () => citing('repeated', doubtOf(context, tracked, first)));
   }
 }
@@ -138,7 +152,7 @@ function latenessOf(context: Context, { tracked, copy }: Reading, later: Reading
   const others = itself.copies.filter(
     ({ session, written }) => session !== copy.session && written.step < copy.written.step,
   );
-  const isReceived = others.some(({ read, isFlushed }) => read !== undefined || isFlushed === true);
+  const isReceived = others.some(({ read, flushed }) => (read ?? flushed) !== undefined);
   const isInEndedSocket = others.some(({ isCounted, session }) => !isCounted && session.latest.route === 'ended');
   const isStop = premises.failures.find(['stop'], [account], message.sentAt) !== undefined;
   const mayWait = premises.hasArchive && later.tracked.message.isLasting && premises.hasRoomFor(account) && !isStop;

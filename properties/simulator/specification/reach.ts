@@ -54,6 +54,16 @@ export const mayFindSomebody = (context: Context, tracked: Tracked): boolean =>
     hasRecipient(tracked.message, context.sessions.of(tracked.account), step, 'some'),
   );
 
+/** Whether a message can have waited for an absent user by some step. The store also has those that have not. */
+export function mayBeStored({ sessions }: Context, { account, itself }: Tracked, until = Infinity): boolean {
+  if (itself.stored !== 'logged') return itself.isStored;
+  const [own, first] = [sessions.of(account), itself.arrived?.step ?? 0];
+  const changes = own.flatMap(({ spans }) => spans.map(({ from }) => from)).filter((step) => step > first);
+  return [first, ...changes].some(
+    (step) => step <= until && !own.some((session) => session.statesIn(step).every(isEligible)),
+  );
+}
+
 /** Safety: a session reads only what may go to it. A message for a connected session goes to another only while that
  *  one is blocked, and only if the states of another have changed since it began (decision 0045). */
 export function misdeliveryOf(

@@ -5,7 +5,7 @@
 import type { Failure } from '../failures.ts';
 import type { Ledger } from '../obligations.ts';
 import { bareOf } from './log.ts';
-import type { Connection, Entry, Item, Known, Moment, Pace, Premises } from './log.ts';
+import type { Connection, Entry, Item, Known, LineEnd, Moment, Pace, Premises } from './log.ts';
 
 export interface State {
   /** A `detached` session has no connection. It may be resumed, and may end at any time without a word. */
@@ -43,6 +43,10 @@ export class Session {
   /** The last one, which the server may have released. */
   connection: Connection;
   released: Moment | undefined;
+  lineEnd: LineEnd | undefined;
+  /** When the server last had an element from its client, and when it first had presence. */
+  heard: Moment | undefined;
+  firstPresence: Moment | undefined;
   /** The steps in which a message could not leave for its client. */
   readonly blocks: { readonly endsWith: Entry['type']; readonly from: number; until: number }[] = [];
   /** The last stop that has found it connected. */
@@ -218,7 +222,7 @@ export class Sessions {
           if (block.endsWith === entry.type) block.until = Math.min(block.until, entry.step);
         return;
       case 'released':
-        return this.#release(this.#currentOn(entry.connection), entry);
+        return this.#release(this.#currentOn(entry.connection), entry, entry.end);
       case 'destroyed':
         if (entry.failure.kind !== 'store') return;
         for (const session of this.#announcing.keys())
@@ -298,6 +302,8 @@ export class Sessions {
 
   #consumed(session: Session | undefined, item: Item, now: Moment): void {
     if (session === undefined || session.latest.route === 'ended') return;
+    if (item.is !== 'stream error') session.heard = now;
+    if (item.is === 'presence' && item.priority !== undefined) session.firstPresence ??= now;
     if (item.is === 'closing tag' || item.is === 'invalid from') session.change({ route: 'ended' }, now.step);
     else if (item.is === 'stream error') this.#interrupt(session, now.step);
     else if (item.is === 'client state') session.change({ isActive: item.isActive }, now.step);
@@ -334,7 +340,7 @@ export class Sessions {
     } else if (item.is === 'resumed') {
       const resumed = this.all.find(({ counting }) => counting?.token === item.token);
       if (resumed === undefined) return;
-      this.#byConnection.set(connection, Object.assign(resumed, { connection, released: undefined }));
+      this.#byConnection.set(connection, Object.assign(resumed, { connection, released: undefined, lineEnd: undefined }));
       resumed.change({ route: 'connected', isActive: true }, now.step);
     } else if (item.is === 'enabled' && session !== undefined) {
       session.counting = item;
@@ -344,8 +350,9 @@ export class Sessions {
     } else if (item.is === 'closing tag' && session !== undefined) session.change({ route: 'ended' }, now.step);
   }
 
-  #release(session: Session | undefined, now: Moment): void {
+  #release(session: Session | undefined, now: Moment, end?: LineEnd): void {
     if (session === undefined) return;
+    session.lineEnd ??= end;
     session.released ??= now;
     this.#interrupt(session, now.step);
   }

@@ -54,13 +54,13 @@ function isTold(world: World, { user, message, conversation, since }: Missed): b
   });
 }
 
-const isSetAside = ({ custodies }: Context, { id }: Message): boolean => custodies.get(id).itself.stored === 'aside';
+const isSetAside = ({ custodies }: Context, { id }: Message): boolean => custodies.get(id).itself.wasSetAside;
 
 /** The server sets a message aside for the next device if only a client without presence has got it. That device then
  *  reads it also when the first socket took it and died, which the server can't tell from a receipt. */
 function presumedReceipt(context: Context, message: Message): Excuse | undefined {
   const { itself } = context.custodies.get(message.id);
-  const isTaken = itself.copies.some((copy) => copy.isFlushed === true && isLostInSocket(copy));
+  const isTaken = itself.copies.some((copy) => copy.flushed !== undefined && isLostInSocket(copy));
   return citing('dead-socket', isTaken && isSetAside(context, message) ? itself.failureOf('connection') : undefined);
 }
 

@@ -1,5 +1,4 @@
 /** Joins a world to the specification: its premises, its messages, and its statements as theorems. @module */
-import { defaultSizes } from '../../../src/core/config/sizes.ts';
 import { lingerOf } from '../../../src/runtime/limits.ts';
 import type { Context, Ledger } from '../specification/context.ts';
 import type { Message, Premises } from '../specification/log.ts';
@@ -31,7 +30,6 @@ function premisesOf(world: World): Premises {
     drainTimeoutMs: config.drainTimeoutMs,
     lingerMs: lingerOf(config.limits),
     offlineWaitMs: typeof config.offline.waitMs === 'number' ? config.offline.waitMs : Infinity,
-    notedMessages: world.settings.sizes?.notedMessages ?? defaultSizes.notedMessages,
     // A timeout is rounded up to a whole millisecond.
     timerLatenessMs: world.settings.timerLatenessMs + 1,
     hasRoomFor: (account) =>
