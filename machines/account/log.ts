@@ -4,7 +4,7 @@
 import { acceptAgain, acceptMessage, acceptStanza, takeArchived } from '../inbox/accept.ts';
 import type { RangeSet } from '../inbox/range-set.ts';
 import { acknowledgeCopy, confirmCopy, endLogin, noteSignOfLife, removeFetched, trust } from '../inbox/receipts.ts';
-import { closeReader, expireReader, loseCopy } from '../inbox/sessions.ts';
+import { closeReader, expireReader, loseCopy, loseLine } from '../inbox/sessions.ts';
 import { beginFetching, noteSessionChanged, returnCopy } from '../inbox/sessions.ts';
 import { settle } from '../inbox/settle.ts';
 import type { Copy, Entry, Inbox, InboxTimer, Reader, ReaderTimer, Save, Session } from '../inbox/state.ts';
@@ -92,12 +92,13 @@ export function settleLog(log: Inbox): void {
       session.followed = { presence, route, isStalled };
       noteSessionChanged(reader);
     }
-    const end = reader.state.hasTag('ended') && session.isClosed ? session.lineEnd : undefined;
-    if (end === undefined) continue;
+    const end = reader.state.hasTag('ended') ? session.lineEnd : undefined;
+    if (end === undefined || (!session.isClosed && (end === 'orderly' || session.acknowledges))) continue;
     if (end === 'orderly') trust(reader);
     // A client that has spoken hears its messages, so only a silent end of its line takes them back.
     else if (end === 'reset' && reader.isListening) endLogin(reader);
-    closeReader(reader, end === 'silence');
+    // What a dead line has taken is older than what its session gives back, so it is opened before the route closes.
+    (session.isClosed ? closeReader : loseLine)(reader, end === 'silence');
   }
   settle(log);
 }

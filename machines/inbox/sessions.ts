@@ -114,13 +114,18 @@ export function returnCopy(copy: Copy): void {
   enqueue(copy);
 }
 
-/** The session's socket is gone. After an orderly end, call `trust` first.
+/** The line of a session that has ended is gone. After an orderly end, call `trust` first.
  *  @param isSilent no closing tag, FIN or reset was heard */
-export function closeReader(reader: Reader, isSilent: boolean): void {
-  const { inbox } = reader;
+export function loseLine(reader: Reader, isSilent: boolean): void {
   // A dead line may answer a message with a reset. An older message would have caused that sooner.
   if (!isSilent) noteSignOfLife(reader);
   reopen(reader);
+}
+
+/** The same once the session's route has closed too. */
+export function closeReader(reader: Reader, isSilent: boolean): void {
+  const { inbox } = reader;
+  loseLine(reader, isSilent);
   endLogin(reader);
   copiesOf(reader).forEach(removeCopy);
   if (reader.hasMarginTimer) inbox.ports.cancelTimer(reader, 'margin');
