@@ -49,6 +49,9 @@ export function announce(kernel: Kernel, entry: MessageEntry): void {
 export function announceStored(kernel: Kernel, entry: MessageEntry): void {
   if (entry.fate === 'stored') return;
   const { to, stanza = parse(entry.xml), copies } = entry;
+  // The end of a line has taken a receipt back.
+  if (entry.fate === 'delivered')
+    followUp(kernel, entry.xml, to.bare, { code: 'returned', session: entry.deliveredTo ?? '', isFateWithdrawn: true });
   const isRepeated = entry.stanza === undefined;
   if (!isRepeated) takeStanza(kernel, entry, stanza);
   const sessions = [...(kernel.accounts.get(to.bare)?.resources.values() ?? [])];
@@ -65,7 +68,7 @@ export function announceStored(kernel: Kernel, entry: MessageEntry): void {
 export function announceDelivered({ observers }: Kernel, copy: Copy, { kind }: Parcel): void {
   const entry = copy.entry as MessageEntry;
   if (entry.fate !== undefined || entry.about === undefined) return;
-  entry.fate = 'delivered';
+  [entry.fate, entry.deliveredTo] = ['delivered', sessionOf(copy).jid];
   if (observers.onFate === undefined) return;
   const [ending, all] = [deliveredTo(sessionOf(copy), kind), entry.copies.filter((each) => !isCarbon(each))];
   const isToAll = ending.reason.code === 'written' && all.every((each) => !sessionOf(each).outbox);

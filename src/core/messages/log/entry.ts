@@ -40,6 +40,8 @@ export class MessageEntry extends Entry implements InboxMessage {
   event: EventOrigin | undefined;
   /** What observers know. A message that was read from the store is `stored`. */
   fate: 'delivered' | 'stored' | 'refused' | undefined;
+  /** The session whose write or receipt has made it `delivered`. */
+  deliveredTo: string | undefined;
   isReceived = false;
   wasAttended = false;
   /** Each session that it names is sent a stanza of its own. */
