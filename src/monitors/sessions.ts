@@ -58,6 +58,8 @@ export class Session {
       || this.isCongested
       || this.isLoggingIn
       || this.isAdopted
+      // The next page of earlier messages waits for the socket, and later messages wait behind that page.
+      || this.sequence !== undefined
       || this.unacknowledged + this.requests > 0
     );
   }
@@ -191,7 +193,8 @@ export class Sessions {
       else if (input.type === 'stream.confirmed') session.blockedUntil = Math.min(session.blockedUntil, this.step);
       if (input.type === 'stream.lost' || (input.type === 'stream.confirmed' && input.sequence === session.sequence)) {
         session.sequence = undefined;
-        if (this.#lingering.delete(session)) this.#changing.push(session);
+        this.#lingering.delete(session);
+        this.#changing.push(session);
       }
       if (input.type === 'stream.unsent' || input.type === 'stream.lost') this.#leave(session);
       if (input.type === 'stream.lost') this.#byStream.delete(input.stream);
