@@ -4,14 +4,15 @@
 
 export const ORDER_STATEMENT =
   'A session reads the messages of one sender to its user in their order. One may be late, and then has a delay stamp, '
-  + 'only after an opt-out, a failed login or a failed store, or where a client without presence has passed it over. '
-  + 'That another session has had it first is an excuse only if one of the two is never stored, if they have different '
-  + "addresses, or if the later one could not wait for that session's socket.";
+  + 'only after an opt-out, a failed login, a dead line or a failed store, or where a client without presence has '
+  + 'passed it over. That another session has had it first is an excuse only if one of the two is never stored, or if '
+  + 'they have different addresses.';
 
 /** Why a message may be late. A run counts each case under its name. */
 export const latenessReasons = {
   'late-after-opt-out': 'the message is late, since its reader, or a session that had it, has opted out',
   'late-after-login': 'the message is late, since a login has ended or lost its line without a receipt of it',
+  'late-after-reopening': 'the message is late, since a line that had taken it has died after the later one went out',
   'late-after-failure': 'the message is late, since the store has failed or the server has crashed',
   'passed-over': 'the message is late, since its reader had no presence when another client had received it',
   'late-unstored': 'the message or the later one is never stored, and another session has had it first',
@@ -34,6 +35,8 @@ export interface Lateness {
   readonly followsOptOut: boolean;
   /** It was written during a login that has failed (DESIGN D22). */
   readonly followsFailedLogin: boolean;
+  /** A line that had taken it has died since the later one went out, and its receipt was taken back (DESIGN D33). */
+  readonly followsReopening?: boolean;
   /** The store has failed, or the server has crashed, since it came. */
   readonly followsFailedStore: boolean;
   /** Another client had received it when its reader, without available presence, got the later one (DESIGN D19). */
@@ -51,6 +54,7 @@ export function reasonToBeLate(facts: Lateness): LatenessReason | undefined {
   if (!facts.isDelayed) return undefined;
   if (facts.isPassedOver) return 'passed-over';
   if (facts.followsFailedLogin) return 'late-after-login';
+  if (facts.followsReopening) return 'late-after-reopening';
   if (facts.followsFailedStore) return 'late-after-failure';
   if (facts.followsOptOut) return 'late-after-opt-out';
   if (!facts.wasWithAnother) return undefined;

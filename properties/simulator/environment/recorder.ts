@@ -212,6 +212,7 @@ export class Recorder {
       this.record({ type: 'consumed', connection, item: { is: 'stream error' } });
     } else if (input.type === 'stream.lost') this.record({ type: 'released', connection, end: input.end });
     else if (input.type === 'stream.unsent') this.#returned(connection, input.stanzas);
+    else if (input.type === 'stream.heard') this.record({ type: 'heard', connection });
     else if (input.type === 'stream.blocked') this.record({ type: 'blocked', connection });
     else if (input.type === 'stream.congested') this.record({ type: 'congested', connection });
     else if (input.type === 'stream.relieved') this.record({ type: 'relieved', connection });

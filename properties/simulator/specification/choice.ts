@@ -39,11 +39,15 @@ function isRightful(context: Context, tracked: Tracked, { session, written, item
   const since = context.sessions.knowledgeOf(account, itself.arrived?.step ?? 0, written.step);
   const isFromStore =
     item.isDelayed && since.length > 1 && (mayBeStored(context, tracked, written.step) || itself.failures.length > 0);
-  return since.some(({ routes }) => {
+  // A carbon that waits becomes the message itself, if its session is chosen by the time of the write.
+  const decided = made.at(-1);
+  const wasCopied = message.isCopied !== false && decided?.routes.some((each) => each.session === session && each.hasCarbons);
+  return since.some(({ routes, step }) => {
     const named = routes.find(({ jid }) => jid === message.to);
     if (named?.session === session) return true;
     if (isFromStore) return routes.some((each) => each.session === session && (each.priority ?? 0) >= 0);
-    const isLate = item.isDelayed || (since.length > 1 && !isForAnySession(message));
+    const isLate =
+      item.isDelayed || (since.length > 1 && !isForAnySession(message)) || (wasCopied && step >= (decided?.step ?? 0));
     return isLate && (!named || isAway(named)) && bestOf(routes, 'chat').some((each) => each.session === session);
   });
 }
@@ -136,7 +140,8 @@ function judgeCarbons(context: Context, tracked: Tracked, last: Knowledge): void
     const dues = new Set(known.map((each) => Number(isDue(session, each))));
     const { length } = tracked.carbons.filter((each) => each === session);
     const hindrance = isHeld && known === received ? 'not-reading' : hindranceOf(context, tracked, session, since);
-    if (length === 1 && wasDue(session)) ledgers.carbons.check(false);
+    const hasItself = itself.readings.some((copy) => copy.session === session && copy.item.form === 'itself');
+    if ((length === 1 || (length === 0 && hasItself)) && wasDue(session)) ledgers.carbons.check(false);
     else if (length <= 1 && dues.size > 1) ledgers.carbons.skip('race');
     else if (length === 0 && dues.has(1) && hindrance) ledgers.carbons.skip(hindrance);
     else ledgers.carbons.check(!dues.has(length) && `${session.name} has ${length} copies of ${message.name}`);

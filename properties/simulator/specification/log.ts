@@ -129,8 +129,8 @@ export type Event =
   | { readonly type: 'decided'; readonly message: Message }
   /** A server has consumed a client's acknowledgement of all messages that were written to it. */
   | { readonly type: 'acknowledged'; readonly connection: Connection }
-  /** A server has consumed a client's request other than a ping. */
-  | { readonly type: 'requested'; readonly connection: Connection }
+  /** A server has consumed a client's request other than a ping, or has had a sign of life that is no element. */
+  | { readonly type: 'requested' | 'heard'; readonly connection: Connection }
   /** These have left the process, towards a client that doesn't acknowledge. */
   | { readonly type: 'flushed'; readonly connection: Connection; readonly stanzas: readonly Stanza[] }
   /** The next one can't leave, since that client takes nothing. The socket takes no more; it does again. */

@@ -16,7 +16,12 @@ import type { Session } from './sessions.ts';
 const MAX_REVERSED = 4;
 
 /** The other reasons to be late follow a failure, which an excuse cites. */
-const WITHOUT_FAILURE: readonly LatenessReason[] = ['passed-over', 'late-after-opt-out', 'late-after-login'];
+const WITHOUT_FAILURE: readonly LatenessReason[] = [
+  'passed-over',
+  'late-after-opt-out',
+  'late-after-login',
+  'late-after-reopening',
+];
 
 const liveReadingsOf = ({ readings }: Custody): Copy[] => readings.filter(({ item }) => item.form === 'itself');
 
@@ -145,7 +150,7 @@ interface Reading {
 
 /** What the log shows of a message that a session reads behind a later one. */
 function latenessOf(context: Context, { tracked, copy }: Reading, later: Reading): Lateness {
-  const [{ message, itself, account }, { premises }] = [tracked, context];
+  const [{ message, itself }, { premises }] = [tracked, context];
   const holders = holdersOf(context, tracked, copy);
   const hasOptedOut = (session: Session): boolean =>
     session.statesIn(itself.arrived?.step ?? 0, Infinity).some(({ priority = 0 }) => priority < 0);
@@ -153,20 +158,20 @@ function latenessOf(context: Context, { tracked, copy }: Reading, later: Reading
     ({ session, written }) => session !== copy.session && written.step < copy.written.step,
   );
   const isReceived = others.some(({ read, flushed }) => (read ?? flushed) !== undefined);
-  const isInEndedSocket = others.some(({ isCounted, session }) => !isCounted && session.latest.route === 'ended');
-  const isStop = premises.failures.find(['stop'], [account], message.sentAt) !== undefined;
-  const mayWait = premises.hasArchive && later.tracked.message.isLasting && premises.hasRoomFor(account) && !isStop;
+  const isReopenedSince = (other: Copy): boolean =>
+    mayBeReopened(premises, other) && (other.session.released?.step ?? 0) > later.copy.written.step;
   return {
     isDelayed: copy.item.isDelayed,
     isStorable: message.isDurable && later.tracked.message.isDurable,
     hasSameAddress: message.to === later.tracked.message.to,
     followsOptOut: [copy.session, ...holders].some(hasOptedOut),
     followsFailedLogin: [...itself.copies, ...later.tracked.itself.copies].some(isEarly),
+    followsReopening: others.some(isReopenedSince),
     followsFailedStore: itself.failureOf('crash', 'store') !== undefined,
     isPassedOver:
       isReceived && !copy.session.statesIn(itself.arrived?.step ?? 0, later.copy.written.step).every(isAvailable),
     wasWithAnother: holders.length > 0,
-    couldNotWait: isInEndedSocket && !mayWait,
+    couldNotWait: false,
   };
 }
 

@@ -44,7 +44,7 @@ export class Session {
   connection: Connection;
   released: Moment | undefined;
   lineEnd: LineEnd | undefined;
-  /** When the server last had an element from its client, and when it first had presence. */
+  /** When the server last had a sign of life from its client, and when it first had presence. */
   heard: Moment | undefined;
   firstPresence: Moment | undefined;
   /** The steps in which a message could not leave for its client. */
@@ -204,9 +204,10 @@ export class Sessions {
         return this.#learn(entry.account, entry.sessions, entry);
       case 'decided':
         return this.#judgeCauses(bareOf(entry.message.to), entry);
-      case 'requested': {
+      case 'requested':
+      case 'heard': {
         const session = this.on(entry.connection);
-        if (session !== undefined) session.requested = entry;
+        if (session !== undefined) session[entry.type] = entry;
         return;
       }
       case 'slowed':
