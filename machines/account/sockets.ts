@@ -117,7 +117,11 @@ function takeWritten(host: Host, session: Session, upTo: number): readonly Parce
 }
 
 function conclude(parcels: readonly Parcel[], isSent: boolean): void {
-  for (const { waiters } of parcels) if (waiters !== undefined) for (const waiter of waiters.splice(0)) waiter(isSent);
+  for (const parcel of parcels) {
+    const { waiters } = parcel;
+    parcel.waiters = undefined;
+    if (waiters !== undefined) for (const waiter of waiters) waiter(isSent);
+  }
 }
 
 /** Gives back the messages that a dead connection has not confirmed. */

@@ -12,7 +12,8 @@ import { endWait, noteChanged, noteUnsaved } from './steps.ts';
  *  room's event leaves half of the limit to direct messages, and the server's invitation has none.
  *  @param factor 2 if a session takes the message */
 function isFull({ needs, held, heldOfRooms, ports }: Inbox, { room }: Traits, factor: number): boolean {
-  const [{ open, ofRooms }, { waiting }] = [needs, ports.limits];
+  const { open, ofRooms } = needs;
+  const { waiting } = ports.limits;
   const limit = Math.max(factor * (room === 'event' ? Math.ceil(waiting / 2) : waiting), factor - 1);
   if (room === 'invitation' || open.size - held < limit) return false;
   if (room === 'event') return true;
@@ -26,8 +27,8 @@ function append(inbox: Inbox, entry: Entry, isOpen: boolean): void {
   entry.isBlocked = entry.text === 'archiving' || (blocked.size > 0 && entry.senders.some((key) => blocked.has(key)));
   if (!entry.isBlocked) return;
   for (const key of entry.senders) {
-    const queue = blocked.get(key) ?? new PositionQueue<Entry>();
-    blocked.set(key, queue);
+    let queue = blocked.get(key);
+    if (queue === undefined) blocked.set(key, (queue = new PositionQueue<Entry>()));
     queue.add(entry);
   }
 }
@@ -37,7 +38,8 @@ function append(inbox: Inbox, entry: Entry, isOpen: boolean): void {
  *  @param reach what the tables and the privacy lists say of it
  *  @returns false if too many messages wait, so that the host must bounce it */
 export function acceptMessage(inbox: Inbox, entry: Entry, reach: Reach<Session>): boolean {
-  const [{ needs, ports }, { traits }] = [inbox, entry];
+  const { needs, ports } = inbox;
+  const { traits } = entry;
   const chosen = chosenIn(traits.routingType ?? 'chat', reach, traits.room === 'event');
   if (traits.isStorable && isFull(inbox, traits, chosen.length === 0 ? 1 : 2)) return false;
   if (traits.isStorable && entry.isArchived) entry.text = 'archiving';
@@ -93,13 +95,18 @@ export function takeArchived(inbox: Inbox, entry: Entry, isArchived: boolean): v
   unblock(inbox, entry);
 }
 
+function isFree({ blocked }: Inbox, entry: Entry): boolean {
+  if (entry.text === 'archiving') return false;
+  for (const key of entry.senders) if (blocked.get(key)?.first !== entry) return false;
+  return true;
+}
+
 /** Releases an entry that is first in the queues of all its senders, and then those behind it. */
-function unblock({ blocked, toOffer }: Inbox, first: Entry): void {
-  const isFree = (entry: Entry): boolean =>
-    entry.text !== 'archiving' && entry.senders.every((key) => blocked.get(key)?.first === entry);
+function unblock(inbox: Inbox, first: Entry): void {
+  const { blocked, toOffer } = inbox;
   for (const next = [first]; next.length > 0;) {
     const entry = next.pop() as Entry;
-    if (!isFree(entry)) continue;
+    if (!isFree(inbox, entry)) continue;
     entry.isBlocked = false;
     entry.copies.forEach(enqueue);
     toOffer.push(entry);
@@ -107,7 +114,7 @@ function unblock({ blocked, toOffer }: Inbox, first: Entry): void {
       const queue = blocked.get(key) as PositionQueue<Entry>;
       queue.delete(entry);
       if (queue.first === undefined) blocked.delete(key);
-      else next.push(queue.first);
+      else if (queue.first.text !== 'archiving') next.push(queue.first);
     }
   }
 }

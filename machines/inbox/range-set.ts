@@ -92,14 +92,17 @@ export class RangeSet {
 
   /** @param parity 1 makes the numbers members, and 0 takes them out */
   #assign(after: number, upTo: number, parity: 0 | 1): void {
-    const [bounds, start] = [this.#bounds, this.#countBelow(after)];
-    let [end, from] = [start, after];
+    const bounds = this.#bounds;
+    const start = this.#countBelow(after);
+    let end = start;
+    let from = after;
     for (; end < bounds.length && (bounds[end] as number) <= upTo; end += 1) {
       this.#size += (parity - (end % 2)) * ((bounds[end] as number) - from);
       from = bounds[end] as number;
     }
     this.#size += (parity - (end % 2)) * (upTo - from);
-    const [opens, closes] = [start % 2 !== parity, end % 2 !== parity];
+    const opens = start % 2 !== parity;
+    const closes = end % 2 !== parity;
     // Most changes move one bound: the last of a range for a new message, or the first for a receipt.
     if (opens !== closes && end === start + 1) bounds[start] = opens ? after : upTo;
     else if (opens && closes) bounds.splice(start, end - start, after, upTo);

@@ -97,18 +97,22 @@ function endWaitForUnread(reader: Reader): void {
     endWait(reader);
 }
 
+const hasSession = ({ readers }: Inbox, resourcepart: string | undefined): boolean =>
+  readers.some(({ session }) => session.resourcepart === resourcepart && !session.isDraining);
+
 /** Forgets a text that nobody needs, or that can be read again. */
 function collect(inbox: Inbox, entry: Entry): void {
-  const [{ needs, entries, readers }, { position, copies, address }] = [inbox, entry];
+  const { needs, entries, readers } = inbox;
+  const { position, copies, address } = entry;
   const isInMemory = entries.get(position) === entry;
-  const isNamed = ({ session }: Reader): boolean => session.resourcepart === address && !session.isDraining;
-  if (isInMemory && isForAddressee(entry) && copies.length === 0 && !readers.some(isNamed)) giveBack(inbox, entry);
+  if (isInMemory && copies.length === 0 && isForAddressee(entry) && !hasSession(inbox, address)) giveBack(inbox, entry);
   const isNeeded = needs.isNeeded(position);
   count(inbox, entry, isInMemory && isStorable(position) && needs.open.has(position));
   if (!isInMemory) return;
   if (!isNeeded) secure(inbox, entry);
   const losesAddress = address !== undefined && !isForAddressee(entry);
-  if (losesAddress && (!isNeeded || (isStored(inbox, position) && !readers.some(isNamed)))) entry.address = undefined;
+  if (losesAddress && (!isNeeded || (isStored(inbox, position) && !hasSession(inbox, address))))
+    entry.address = undefined;
   if (copies.length > 0 || entry.text !== 'safe') return;
   if (isNeeded && (!isStored(inbox, position) || entry.address !== undefined || inbox.page.has(position))) return;
   if (isNeeded)

@@ -52,7 +52,8 @@ function readPage(reader: Reader, first: number): void {
 
 function nextFor(reader: Reader): Copy | undefined {
   const { inbox, session, queue, state } = reader;
-  const [queued, earlier] = [queue.first, state.hasTag('takesEarlier') ? firstEarlier(reader) : Infinity];
+  const queued = queue.first;
+  const earlier = state.hasTag('takesEarlier') ? firstEarlier(reader) : Infinity;
   if (earlier >= (queued?.position ?? Infinity)) return queued;
   if (!inbox.ports.canCatchUp(session)) return undefined;
   const entry = inbox.entries.get(earlier);
@@ -60,6 +61,9 @@ function nextFor(reader: Reader): Copy | undefined {
   // A session that has opted out takes only what names it, and reserves that.
   return addCopy(reader, entry, session.hasOptedOut ? 'named' : 'earlier');
 }
+
+const mayLack = ({ queue, untested, offered }: Reader): boolean =>
+  queue.first !== undefined || untested.size > 0 || offered.first !== undefined;
 
 /** Whether a new stanza for a session would have to wait behind another. It is exact once a step has ended. */
 export const lags = ({ queue, state, untested, offered }: Reader): boolean =>
@@ -71,7 +75,7 @@ const isNamed = ({ reason, entry }: Copy): boolean => reason === 'named' || isFo
 /** Writes to a session all that it is due, and has room for. */
 export function pump(reader: Reader): void {
   const { inbox, session } = reader;
-  while (session.isDraining || inbox.ports.canWrite(session)) {
+  while (mayLack(reader) && (session.isDraining || inbox.ports.canWrite(session))) {
     const copy = nextFor(reader);
     if (copy === undefined) return;
     const mayBeAside = !isNamed(copy) && isStorable(copy.position);

@@ -10,7 +10,7 @@ export interface Parcel {
   /** Its number in the socket's queue, from its write until it is confirmed or lost. */
   sequence?: number | undefined;
   /** These are told whether it has left the process. */
-  waiters?: Receipt[];
+  waiters?: Receipt[] | undefined;
 }
 
 interface Sizes {

@@ -24,7 +24,8 @@ export function afterStep(kernel: Kernel, account: Account): void {
 /** Ends a session for which too much waits, and reads later from senders while too much waits for all. A session that
  *  waits for the store, and not for its client, may have twice as much. */
 function limitUnsent(kernel: Kernel, account: Account, { readers, texts }: Inbox): void {
-  const [{ inboxes }, before] = [kernel, account.unsentLength];
+  const { inboxes } = kernel;
+  const before = account.unsentLength;
   account.unsentLength = 0;
   const awaitsStore = (): boolean => texts.hasTag('asked') || account.resources.values().some(({ awaited }) => awaited);
   for (const { session, unsentSize } of readers) {

@@ -88,7 +88,7 @@ export interface Parcel extends OutboxStanza {
   /** Its number in the socket's queue, from its write until it is confirmed or lost. */
   sequence?: number | undefined;
   /** Those who wait for the acknowledgement of all that was written up to it. */
-  waiters?: Receipt[];
+  waiters?: Receipt[] | undefined;
   /** Called if the client turns out to have read it, although its count falls short. */
   onRead?: (() => void)[];
   /** When a message was accepted or first queued, in milliseconds since the epoch. */

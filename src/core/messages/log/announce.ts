@@ -21,7 +21,8 @@ const isCarbon = ({ reason }: Copy): boolean => reason === 'copied';
 /** Takes the parsed message from an entry, since it needs far more memory than its text. */
 function takeStanza(kernel: Kernel, entry: MessageEntry, stanza: Element): void {
   entry.stanza = undefined;
-  if (entry.event === undefined) noteCopies(kernel, stanza, entry.copies.filter(isCarbon).map(sessionOf));
+  if (entry.event === undefined && entry.copies.some(isCarbon))
+    noteCopies(kernel, stanza, entry.copies.filter(isCarbon).map(sessionOf));
   // The `id` is a slice of the socket's whole read, which would otherwise stay in memory until the receipt.
   if (stanza.attrs.id !== undefined) stanza.attrs.id = detached(stanza.attrs.id);
   entry.about = aboutOf(kernel, stanza, entry.to);

@@ -84,13 +84,16 @@ export function enterLog(
   // The question marks each session whose first presence waits, and the log writes nothing until that is processed.
   if (reach.reach !== 'route') isAnyComing(account);
   const entry = new MessageEntry(traits, sendersOf(message.attrs), to, at, xml);
-  [entry.kind, entry.isArchived, entry.isShared] = [kindOf(message), isArchiving === true, shared !== undefined];
+  entry.kind = kindOf(message);
+  entry.isArchived = isArchiving === true;
+  entry.isShared = shared !== undefined;
   if (reader !== undefined && shared?.position !== undefined) {
     if (shared.number !== undefined) entry.xml = mark(kernel, message, xml, to.bare, shared.number);
     const isNew = noteLog(kernel, account, { type: 'stanza.repeated', entry, reader, position: shared.position });
     return isNew === true ? undefined : settle(kernel, message, to, superfluous);
   }
-  [entry.stanza, entry.archived] = [message, isArchiving ? undefined : numberIn(kernel, message, to.bare)];
+  entry.stanza = message;
+  entry.archived = isArchiving ? undefined : numberIn(kernel, message, to.bare);
   // A notice follows an event that has woken the user already.
   if (isNotice) [entry.stanza, entry.fate] = [undefined, 'stored'];
   entry.event = eventOriginOf(kernel, message, event);

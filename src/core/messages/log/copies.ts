@@ -48,7 +48,8 @@ function writeParcel(kernel: Kernel, copy: Copy, entry: ParcelEntry): void {
 }
 
 function parcelFor(kernel: Kernel, copy: Copy, entry: MessageEntry): Parcel {
-  const [session, { xml, kind, to, at }] = [sessionOf(copy), entry];
+  const session = sessionOf(copy);
+  const { xml, kind, to, at } = entry;
   const forOccupant = copy.isCopied ? occupantCopyOf(kernel, entry, session) : undefined;
   if (forOccupant !== undefined) return forOccupant;
   if (!isRecipient(copy)) {
@@ -68,7 +69,8 @@ function parcelFor(kernel: Kernel, copy: Copy, entry: MessageEntry): Parcel {
 }
 
 function writeMessage(kernel: Kernel, copy: Copy, entry: MessageEntry): void {
-  const [session, isEarlier] = [sessionOf(copy), copy.reason === 'earlier'];
+  const session = sessionOf(copy);
+  const isEarlier = copy.reason === 'earlier';
   if (isEarlier && copy.reader.inbox.needs.isAside(copy.position) && hasEnded(kernel, entry)) {
     noteLog(kernel, session.account, { type: 'copy.lost', copy });
     return void noteLog(kernel, session.account, { type: 'texts.lost', positions: [copy.position] });
@@ -98,28 +100,32 @@ function askAfterPage(kernel: Kernel, session: Resource): void {
 
 /** Makes the parcel whose receipt settles a copy. For one in a socket, that receipt only says that it is written. */
 export function awaitReceipt(kernel: Kernel, copy: Copy, { xml, kind }: Parcel): Parcel {
-  const [session, entry, { repeats }] = [sessionOf(copy), copy.entry as MessageEntry, copy];
-  // A login may have been written the copy again, and then only that write counts.
-  const isCurrent = (): boolean => copy.stage === 'sent' && copy.repeats === repeats;
-  const confirmation = (isSent: boolean): void => {
-    if (!isCurrent()) return;
-    if (isSent) return settleCopy(kernel, copy, 'copy.confirmed');
-    announceReturned(kernel, copy);
-    noteLog(kernel, session.account, { type: 'copy.returned', copy });
-  };
+  const { repeats } = copy;
+  const entry = copy.entry as MessageEntry;
+  let isInSocket = false;
   const receipt = (isReceived: boolean): void => {
-    if (!isCurrent()) return;
+    // A login may have been written the copy again, and then only that write counts.
+    if (copy.stage !== 'sent' || copy.repeats !== repeats) return;
+    if (isInSocket) return settleWritten(kernel, copy, isReceived);
     if (isReceived) announceDelivered(kernel, copy, parcel);
     if (parcel.sequence === undefined) return settleCopy(kernel, copy, isReceived ? 'copy.acknowledged' : 'copy.lost');
-    (parcel.waiters ??= []).push(confirmation);
-    if (session.socket?.confirms === false) kernel.inboxes.toAsk.add(session);
+    isInSocket = true;
+    parcel.waiters = parcel.waiters?.concat(receipt) ?? [receipt];
+    if (sessionOf(copy).socket?.confirms === false) kernel.inboxes.toAsk.add(sessionOf(copy));
   };
-  const parcel: Parcel = { xml, kind, receipt, at: entry.at, entry, sequence: undefined };
+  const parcel: Parcel = { xml, kind, receipt, at: entry.at, entry, sequence: undefined, waiters: undefined };
   return parcel;
 }
 
+function settleWritten(kernel: Kernel, copy: Copy, isSent: boolean): void {
+  if (isSent) return settleCopy(kernel, copy, 'copy.confirmed');
+  announceReturned(kernel, copy);
+  noteLog(kernel, sessionOf(copy).account, { type: 'copy.returned', copy });
+}
+
 function settleCopy(kernel: Kernel, copy: Copy, type: 'copy.acknowledged' | 'copy.confirmed' | 'copy.lost'): void {
-  const [entry, { account }] = [copy.entry as MessageEntry, sessionOf(copy)];
+  const entry = copy.entry as MessageEntry;
+  const { account } = sessionOf(copy);
   const isFirst = type !== 'copy.lost' && !entry.isReceived;
   entry.isReceived ||= isFirst;
   if (isFirst && entry.fate === 'stored') account.hasReceivedStored = true;
