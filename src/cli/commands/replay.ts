@@ -2,6 +2,7 @@
  *  recorded. Not here: what a trace is (src/core/traces/trace.ts), how each kind is played again
  *  (properties/commands/replay.ts), how a step looks (trace-text.ts). @module */
 import { isDeepStrictEqual } from 'node:util';
+import { catalogue } from '../../../machines/catalogue.ts';
 import { replayers } from '../../../properties/commands/replay.ts';
 import { TraceError, decodeTrace, encodeLine } from '../../core/traces/trace.ts';
 import type { Trace, TraceHeader, TraceStep } from '../../core/traces/trace.ts';
@@ -48,6 +49,7 @@ async function play(trace: Trace, context: ReplayContext): Promise<Outcome> {
   if (header.kind === 'watched') throw new TraceError('this trace was recorded by an inspector; it can be shown with waystate inspect, but not replayed');
   const replayer = replayers[header.kind];
   if (replayer === undefined) throw new TraceError(`this build can't replay a trace of kind ${header.kind}`);
+  if (header.kind === 'session' || header.kind === 'simulation') refuseOtherMachines(steps);
   const isText = !context.json;
   context.print(isText ? headerText(header, steps.length) : encodeLine(header).trimEnd());
   const progress = steps.length < manySteps ? undefined : context.progress;
@@ -71,6 +73,17 @@ async function play(trace: Trace, context: ReplayContext): Promise<Outcome> {
   const missing = steps[played];
   if (missing !== undefined) difference ??= `Step ${missing.step} (${printable(missing.label)}) is in the trace, but not in the replay.`;
   return verdictOf(header, { played, difference, isBroken, hasEnded: true }, isText);
+}
+
+/** A core with other machines asks its store other things, so the recorded answers would only show false faults. */
+function refuseOtherMachines(steps: readonly TraceStep[]): void {
+  const known = new Set(catalogue.map(({ name }) => name));
+  const other = steps.flatMap(({ transitions }) => transitions).find(({ machine }) => !known.has(machine));
+  if (other === undefined) return;
+  throw new TraceError(
+    `this trace is of a release with the machine ${printable(other.machine)}, which this one lacks; `
+      + 'it can be shown with waystate inspect, but not replayed',
+  );
 }
 
 /** The first thing in which two steps differ, in a sentence. */

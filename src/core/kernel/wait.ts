@@ -20,6 +20,8 @@ export type Wait =
   | { readonly code: 'earlier-message' }
   /** A session, to receive its stored messages first. */
   | { readonly code: 'stored-first'; readonly session: string }
+  /** A session that has come after the message, to take earlier messages (DESIGN D17). */
+  | { readonly code: 'offline-wait'; readonly session: string }
   /** The full socket of a session, to drain. */
   | { readonly code: 'slow-reader'; readonly session: string }
   /** The first presence of a session, which has arrived and is not processed yet. With `isLoggingIn` the session has

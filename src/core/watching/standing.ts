@@ -1,6 +1,8 @@
 /** Where the machines stand and what waits, for whoever begins to watch later than they began. Not here: what happens
  *  from then on (observers.ts). @module */
 import { copiesOf, isUnsent } from '../../../machines/inbox/copies.ts';
+import { RangeSet } from '../../../machines/inbox/range-set.ts';
+import type { Ranges } from '../../../machines/inbox/ranges.ts';
 import type { Inbox } from '../../../machines/inbox/state.ts';
 import { owingRooms } from '../../../machines/resource/record.ts';
 import type { FullJid } from '../../../machines/vocabulary.ts';
@@ -34,17 +36,39 @@ export interface InboxMessage {
   readonly copies: readonly { readonly session: FullJid; readonly isDetached: boolean; readonly isWritten: boolean }[];
 }
 
-/** Where the machine of one message in an inbox stands. */
-export interface InboxPlace extends Place {
-  readonly account: string;
-  /** How many messages of the account's inbox are in memory. */
+/** Where the ledger of an account stands, and what it says. */
+export interface LedgerPlace extends Place {
+  /** How many messages are in memory, without those that were read from the store. */
   readonly size: number;
   /** How many of these no client has, not even in its socket. */
   readonly undelivered: number;
+  /** The positions of the other messages that no client has received. */
+  readonly stored: Ranges;
+  /** How many messages only clients without presence have received. */
+  readonly aside: number;
+}
+
+/** Where the machine of one message in memory stands. Its steps are not reported, since a ledger advances ranges. */
+export interface MessagePlace extends Place {
+  readonly account: string;
   readonly message: InboxMessage;
 }
 
-export const isInboxPlace = (place: Place): place is InboxPlace => place.machine === 'message' && 'message' in place;
+export const isLedgerPlace = (place: Place): place is LedgerPlace => place.machine === 'ledger' && 'stored' in place;
+export const isMessagePlace = (place: Place): place is MessagePlace =>
+  place.machine === 'message' && 'message' in place;
+
+/** Whether a machine is one of an account's inbox. */
+export const isOfInbox = (machine: string): boolean =>
+  machine === 'ledger' || machine === 'texts' || machine === 'message';
+
+/** A core lists its inboxes first, so the other machines, which are many, are not read. */
+export function* inboxPlacesOf(places: Iterable<Place>): Generator<Place> {
+  for (const place of places) {
+    if (!isOfInbox(place.machine)) return;
+    yield place;
+  }
+}
 
 /** So many machines of one account, session or room are told of: whoever watches shows no more of one of them. */
 const most = 32;
@@ -70,9 +94,9 @@ export function standingOf({ id, state, resource, openedAt }: Stream): Standing 
 }
 
 /** Where the machines stand of which a session, an account or a room has one for each peer, and those of other servers.
- *  The inboxes come first, so that a caller who wants only them can stop early. */
+ *  The inboxes that are not at rest come first, so that a caller who wants only them can stop early. */
 export function* placesOf(kernel: Kernel, links: () => Iterable<Place>): Generator<Place> {
-  for (const account of kernel.accounts.values()) if (account.log?.entries.size) yield* placesOfInbox(account, account.log);
+  for (const { jid, log } of kernel.accounts.values()) if (log && !isAtRest(log)) yield* placesOfInbox(jid, log);
   yield* links();
   for (const service of kernel.services.values()) yield* service.places?.(most) ?? [];
   for (const resource of awaitingRooms(kernel)) {
@@ -89,9 +113,18 @@ export function* awaitingRooms({ accounts, former }: Kernel): Generator<Resource
     for (const resource of resources.values()) if (owingRooms(resource).length > 0) yield resource;
 }
 
-function* placesOfInbox({ jid: account }: Account, { entries: all, needs }: Inbox): Generator<InboxPlace> {
-  const entries = [...all.values()].filter((entry) => entry instanceof MessageEntry);
-  const whole = { account, size: entries.length, undelivered: entries.filter(({ fate }) => fate === undefined).length };
+const isAtRest = ({ entries, needs, ledger, texts }: Inbox): boolean =>
+  entries.size + needs.open.size + needs.aside.size === 0 && ledger.hasTag('saved') && texts.hasTag('idle');
+
+function* placesOfInbox(account: string, log: Inbox): Generator<Place | LedgerPlace | MessagePlace> {
+  const { needs, ledger, texts } = log;
+  const entries = [...log.entries.values()].filter((each) => each instanceof MessageEntry).filter(isLive);
+  const stored = new RangeSet(needs.open.ranges);
+  for (const { position, isStorable } of entries) if (isStorable) stored.delete(position);
+  const sizes = { size: entries.length, undelivered: entries.filter(({ fate }) => fate === undefined).length };
+  const sets = { stored: stored.ranges, aside: needs.aside.size };
+  yield { machine: 'ledger', of: account, state: ledger.value, waiting: 0, ...sizes, ...sets };
+  yield { machine: 'texts', of: account, state: texts.value, waiting: 0 };
   for (const { position, at, about, senders, copies: given, isReceived } of firstOf(entries)) {
     const copies = given.filter(({ stage }) => stage !== 'confirmed').map((copy) => {
       const { jid, isDetached, acknowledges } = sessionOf(copy);
@@ -99,9 +132,11 @@ function* placesOfInbox({ jid: account }: Account, { entries: all, needs }: Inbo
     });
     const message = { position, at, from: about?.from ?? senders[0] ?? '', id: about?.id, copies };
     const state = needs.isAside(position) ? 'aside' : isReceived && !needs.isOpen(position) ? 'received' : 'open';
-    yield { machine: 'message', of: `${account} ${position}`, state, waiting: 0, message, ...whole };
+    yield { machine: 'message', of: `${account} ${position}`, state, waiting: 0, account, message };
   }
 }
+
+const isLive = ({ fate }: MessageEntry): boolean => fate !== 'stored';
 
 function* placesOfAccount({ jid, roster, resources }: Account): Generator<Place> {
   for (const { jid: full, directed } of resources.values()) {

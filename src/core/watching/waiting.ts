@@ -2,8 +2,9 @@
  *  nothing until somebody asks, and can't be out of date. Not here: stored messages, which have their fate. @module */
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
+import { admits } from '../../../machines/inbox/choice.ts';
 import { isUnsent } from '../../../machines/inbox/copies.ts';
-import type { Inbox } from '../../../machines/inbox/state.ts';
+import type { Entry, Inbox } from '../../../machines/inbox/state.ts';
 import { MessageEntry, ParcelEntry, sessionOf } from '../messages/log/entry.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { MessageName } from '../kernel/observer.ts';
@@ -89,23 +90,29 @@ function owedIn(parcel: Parcel, { account }: Resource): MessageName | undefined 
 }
 
 /** What is in an account's log, and in no queue of a session. One that the archive takes is listed there. */
-function* unsentIn({ jid, resources }: Account, { entries }: Inbox): Generator<WaitingMessage> {
-  for (const entry of entries.values()) {
-    const [session] = entry.copies.map(sessionOf);
+function* unsentIn({ jid }: Account, log: Inbox): Generator<WaitingMessage> {
+  for (const entry of log.entries.values()) {
     if (entry.text === 'archiving' || !entry.copies.every(isUnsent)) continue;
-    const cause = session ?? resources.values().find(({ isHeldBack }) => isHeldBack);
-    const wait = entry.isBlocked ? ({ code: 'earlier-message' } as const) : cause && waitFor(cause);
     if (entry instanceof MessageEntry && entry.fate === undefined)
-      yield { ...messageNameOf(entry.xml, jid), since: entry.at, wait: wait ?? { code: 'store' } };
+      yield { ...messageNameOf(entry.xml, jid), since: entry.at, wait: waitIn(log, entry) };
+    const [session] = entry.copies.map(sessionOf);
     const name = entry instanceof ParcelEntry && session !== undefined ? owedIn(entry.parcel, session) : undefined;
-    if (name && wait) yield { ...name, since: undefined, wait };
+    if (name) yield { ...name, since: undefined, wait: waitIn(log, entry) };
   }
 }
 
-function waitFor({ jid: session, isHeldBack, isCongested, login, awaited }: Resource): Wait {
+/** An entry waits for the sessions that have its copies, or else for one that may take it later. */
+function waitIn({ chosen, eligible }: Inbox, entry: Entry): Wait {
+  if (entry.isBlocked) return { code: 'earlier-message' };
+  const readers = [...entry.copies.map((copy) => copy.reader), ...chosen, ...eligible];
+  const reader = readers.find((each) => admits(each, entry));
+  if (reader === undefined) return { code: 'store' };
+  const { jid: session, account, isHeldBack, isCongested, isWaiting, login } = reader.session as Resource;
   if (login.hasTag('holdsBack')) return { code: 'first-presence', session, isLoggingIn: true };
-  if (!isHeldBack || awaited !== undefined) return { code: 'first-presence', session };
-  return { code: isCongested ? 'slow-reader' : 'stored-first', session };
+  const coming = account.resources.values().find(({ awaited }) => awaited !== undefined);
+  if (coming !== undefined) return { code: 'first-presence', session: coming.jid };
+  if (isHeldBack) return { code: isCongested ? 'slow-reader' : 'stored-first', session };
+  return isWaiting ? { code: 'offline-wait', session } : { code: 'store' };
 }
 
 /** The message that a pending request writes, or hands to another home. */

@@ -10,7 +10,8 @@ import type { Decision, Fate, Transition } from '../../core/kernel/observer.ts';
 import type { Redaction } from '../../core/watching/redaction.ts';
 import type { Core } from '../../core/server.ts';
 import { wrapCore } from '../../core/traces/wrapper.ts';
-import { inboxesOf } from '../views/inbox.ts';
+import { inboxPlacesOf, isLedgerPlace, isOfInbox } from '../../core/watching/standing.ts';
+import { inboxAtRest, inboxesOf, isOwed } from '../views/inbox.ts';
 import type { Inbox } from '../views/inbox.ts';
 import { Entries } from './entries.ts';
 import type { Listener, Step } from './entries.ts';
@@ -47,7 +48,7 @@ export interface RecorderLimits extends RollLimits, FateLimits, PaceLimits {
  *  recorder.isLooking; // false */
 export const recorderLimits: RecorderLimits = { subjects: 20_000, ended: 500, entries: 200, total: 50_000, fates: 1_000, stanza: 4_000, id: 200, entriesAtOnce: 200, fatesAtOnce: 1_000, stretchMs: 250 };
 
-/** So many messages of inboxes are read for each count, on average: with more, the inboxes are read less often. */
+/** So many inboxes and messages are read for each count, on average: with more, the inboxes are read less often. */
 const inboxShare = 5_000;
 
 /** Makes a core that can be looked at.
@@ -66,7 +67,7 @@ export class Recorder {
   /** How many stanzas wait for whom, when it was last counted.
    *  @internal */
   waiting: ReadonlyMap<Subject, number> = new Map();
-  /** The inboxes that were not empty then, by bare JID.
+  /** The inboxes that were not at rest then, by bare JID.
    *  @internal */
   inboxes: ReadonlyMap<string, Inbox> = new Map();
   /** Machines that are looked at beside those of the core.
@@ -92,9 +93,9 @@ export class Recorder {
   #at = 0;
   readonly #pace: Pace;
   readonly #opened = new Opened();
-  /** The version at which the inboxes were read. */
+  /** The version at which the inboxes were read; -1 after any step, since a receipt may be reported to nobody. */
   #readAt = -1;
-  /** How many messages were listed then, less {@link inboxShare} for each count since. */
+  /** How many of them and of their messages were listed then, less {@link inboxShare} for each count since. */
   #listed = 0;
   #lookers = 0;
   #leave: (() => void) | undefined;
@@ -146,7 +147,7 @@ export class Recorder {
     if (this.#leave !== undefined) return;
     this.#entries.at = this.#at = this.since.looking = at;
     for (const standing of this.#inner.standing()) this.roll.enter(standing, at);
-    for (const place of this.#inner.places()) this.roll.place(place, at);
+    for (const place of this.#inner.places()) if (!isOfInbox(place.machine)) this.roll.place(place, at);
     this.count();
     const leave = this.#inner.observe({
       onTransition: (transition) => this.#safely(() => this.#noteTransition(transition)),
@@ -175,7 +176,8 @@ export class Recorder {
    *  @param owns whether an account's home is this core
    *  @internal */
   askStore(store: Store, config: StoreConfig, owns: (account: string) => boolean = () => true): void {
-    this.store = new StoreView(store, config, owns, this.messages);
+    const ledgers = () => inboxPlacesOf(this.#inner.places()).filter(isLedgerPlace);
+    this.store = new StoreView(store, config, owns, this.messages, ledgers);
   }
 
   /** Has the view of the store brought up to date, in the background.
@@ -192,6 +194,14 @@ export class Recorder {
     return this.store?.appliedTo(this.messages.entries) ?? this.messages.entries;
   }
 
+  /** An account's inbox as it was last read. A ledger in memory is ahead of the store.
+   *  @internal */
+  inboxOf(account: string): Inbox {
+    const { count, hasMore = false } = this.store?.counts.get(account) ?? {};
+    const stored = count !== undefined && { stored: { count, hasMore } };
+    return this.inboxes.get(account) ?? { ...inboxAtRest(account), ...stored };
+  }
+
   /** Counts what waits, and for whom.
    *  @internal */
   count(): void {
@@ -205,13 +215,10 @@ export class Recorder {
       waiting.set(subject, (waiting.get(subject) ?? 0) + number);
     }
     this.#safely(() => this.#readInboxes());
-    for (const { account, undelivered } of this.inboxes.values()) {
-      const subject = this.roll.account(account, this.#entries.at);
-      if (subject !== undefined) waiting.set(subject, undelivered);
-    }
-    for (const [account, { count }] of this.store?.counts ?? []) {
-      const subject = count > 0 ? this.roll.account(account, this.#entries.at) : undefined;
-      if (subject !== undefined) waiting.set(subject, (waiting.get(subject) ?? 0) + count);
+    for (const account of new Set([...this.inboxes.keys(), ...(this.store?.counts.keys() ?? [])])) {
+      const inbox = this.inboxOf(account);
+      const subject = isOwed(inbox) ? this.roll.account(account, this.#entries.at) : undefined;
+      if (subject !== undefined) waiting.set(subject, inbox.undelivered + (inbox.stored?.count ?? 0));
     }
     this.waiting = waiting;
     this.waitingFor = waitingFor;
@@ -268,30 +275,28 @@ export class Recorder {
     if (this.#listed > 0 || this.#readAt === this.version) return;
     const before = this.inboxes;
     this.inboxes = inboxesOf(this.#inner, this.#limits.id);
-    this.#listed = [...this.inboxes.values()].reduce((sum, { messages }) => sum + messages.length, 0);
+    this.#listed = [...this.inboxes.values()].reduce((sum, { messages }) => sum + 1 + messages.length, 0);
     if (before.size + this.inboxes.size > 0) this.version += 1;
     this.#readAt = this.version;
     for (const subject of this.roll.subjects) {
-      if (subject.kind !== 'account' || subject.states.size > 0 || this.inboxes.has(subject.name)) continue;
-      const hasStored = (this.store?.counts.get(subject.name)?.count ?? 0) > 0;
-      if (!hasStored && !this.#opened.accounts.has(subject.name)) this.roll.forget(subject);
+      if (subject.kind !== 'account' || subject.states.size > 0 || this.#opened.accounts.has(subject.name)) continue;
+      if (!isOwed(this.inboxOf(subject.name))) this.roll.forget(subject);
     }
   }
 
-  /** Each message takes two steps or more, which would displace all others: they are kept only of an open account. */
+  /** A chat saves its ledger twice a second, which would displace all other steps: only an open account keeps them. */
   #noteInbox({ machine, of, event, from, to, effects, ignored }: Transition): void {
     this.version += 1;
-    if (this.#opened.accounts.size === 0) return;
-    const [account = '', position = ''] = of.split(' ');
-    const subject = this.#opened.accounts.has(account) ? this.roll.account(account, this.#entries.at) : undefined;
+    const subject = this.#opened.accounts.has(of) ? this.roll.account(of, this.#entries.at) : undefined;
     if (subject === undefined) return;
     subject.transitions += 1;
     const step = { machine, event, from: statePath(from), to: statePath(to), effects, ignored };
-    this.#entries.keepStep(subject, position, step);
+    this.#entries.keepStep(subject, '', step);
   }
 
   #step(input: Input | AnyOrder, at: number): readonly Effect[] {
     const { streams } = this.#opened;
+    this.#readAt = -1;
     this.#entries.turn(at);
     this.#askDecisions(this.#pace.follow(input, at, streams, () => this.#opened.keys.map((key) => this.roll.get(key)?.name ?? '')));
     // Before the step: the core stamps what it is given (RFC 6120 §8.1.2.1).
@@ -343,10 +348,11 @@ export class Recorder {
   }
 
   #noteTransition(transition: Transition): void {
-    if (transition.machine === 'inbox') return this.#noteInbox(transition);
+    if (isOfInbox(transition.machine)) return this.#noteInbox(transition);
     const { machine, of, event, from, to, effects, ignored } = transition;
-    // A login begins before its stream tells the full JID, which may still name a former session.
+    // A login and a reader begin before their stream tells the full JID, which may still name a former session.
     if (machine === 'login' && event.type === 'resource.bound') return;
+    if (machine === 'reader' && event.type === 'session.bound') return;
     const owner = this.roll.ownerOf(machine, of, this.#entries.at);
     if (owner === undefined) return;
     if (machine === 'stream' && owner.subject.name === of) this.#nameOf(owner.subject, of, event.type);

@@ -1,11 +1,14 @@
 /** What the store has now, for the inspector's pages. It is read only while a page is open, a few accounts at a time.
  *  Not here: the comparison (stored-account.ts). @module */
+import { RangeSet } from '../../../machines/inbox/range-set.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import { readAccountPage } from '../../core/store/account-pages.ts';
 import type { AccountPage, Store } from '../../core/store/store.ts';
+import type { LedgerPlace } from '../../core/watching/standing.ts';
 import type { Fates } from './fates.ts';
 import { clippedName, preparedBareOf, type FateEntry, type MessageEntry, type StoredState } from './message-entry.ts';
-import { compare, readStoredAccount, type StoreConfig, type StoredAccount } from './stored-account.ts';
+import { compare, readStoredAccount } from './stored-account.ts';
+import type { StoreConfig, StoredAccount, StoredMessage } from './stored-account.ts';
 
 /** A round reads so many accounts, and so many characters of each. It lists so many messages that were not recorded. */
 const most = { accountsAtOnce: 20, characters: 50_000, unrecorded: 20, id: 200 };
@@ -34,6 +37,7 @@ export class StoreView {
   readonly #config: StoreConfig;
   readonly #owns: (account: string) => boolean;
   readonly #fates: Fates;
+  readonly #ledgers: () => Iterable<LedgerPlace>;
   #listed: AccountPage | undefined;
   #readings = new Map<string, Reading>();
   /** In which round each account was last asked for. */
@@ -41,8 +45,16 @@ export class StoreView {
   #roundAt = 0;
   #isReading = false;
 
-  /** @param owns whether an account's home is the recorder's */
-  constructor(store: Store, config: StoreConfig, owns: (account: string) => boolean, fates: Fates) {
+  /** @param owns whether an account's home is the recorder's
+   *  @param ledgers reads those in memory. Until their next save, the store takes live messages for waiting ones. */
+  constructor(
+    store: Store,
+    config: StoreConfig,
+    owns: (account: string) => boolean,
+    fates: Fates,
+    ledgers: () => Iterable<LedgerPlace>,
+  ) {
+    this.#ledgers = ledgers;
     this.#store = store;
     this.#config = config;
     this.#owns = owns;
@@ -104,15 +116,20 @@ export class StoreView {
     }
     const lastRoundOf = (account: string): number => (opened.includes(account) ? 0 : (rounds.get(account) ?? 0));
     const due = [...wanted].sort((a, b) => lastRoundOf(a) - lastRoundOf(b)).slice(0, most.accountsAtOnce);
-    const read = async (account: string): Promise<void> => {
+    const read = async (account: string) => {
       rounds.set(account, this.#roundAt);
-      const stored = await readStoredAccount(this.#store, this.#config, account as BareJid, most.characters);
-      const before = readings.get(account);
-      const reading = this.#readingOf(stored, recorded.get(account) ?? [], this.#recorded().get(account) ?? [], before);
+      return [account, await readStoredAccount(this.#store, this.#config, account as BareJid, most.characters)] as const;
+    };
+    const results = await Promise.allSettled(due.map(read));
+    const ledgers = new Map(Array.from(results.length > 0 ? this.#ledgers() : [], ({ of, stored }) => [of, stored]));
+    const later = this.#recorded();
+    for (const [account, stored] of results.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []))) {
+      const [before, ranges] = [readings.get(account), ledgers.get(account)];
+      const known = { earlier: recorded.get(account) ?? [], later: later.get(account) ?? [] };
+      const reading = this.#readingOf(stored, known, ranges && new RangeSet(ranges), before);
       readings.set(account, reading);
       if (before === undefined || summaryOf(before) !== summaryOf(reading)) changed();
-    };
-    await Promise.allSettled(due.map(read));
+    }
   }
 
   #list(): Promise<AccountPage> {
@@ -129,23 +146,31 @@ export class StoreView {
   }
 
   /** What was recorded during the read may be in it or not, so it gets no state, and is not listed a second time.
-   *  @param earlier the entries from before the read
-   *  @param later those from after it */
-  #readingOf(stored: StoredAccount, earlier: readonly FateEntry[], later: readonly FateEntry[], before?: Reading) {
+   *  @param recorded the entries from before the read, and those from after it
+   *  @param positions those that wait in the store, if a ledger in memory tells */
+  #readingOf(
+    stored: StoredAccount,
+    { earlier, later }: Record<'earlier' | 'later', readonly FateEntry[]>,
+    positions: RangeSet | undefined,
+    before: Reading | undefined,
+  ): Reading {
     const headOf = ({ at, fate: { id, from } }: FateEntry) => ({ at, id, from });
+    const waits = ({ sequence, isAside }: StoredMessage): boolean => positions?.has(sequence) ?? !isAside;
+    const count = stored.messages.filter(waits).length;
+    const hasMore = stored.hasMore && count < (positions?.size ?? Infinity);
     const { states } = compare(stored, earlier.map(headOf));
-    const waiting = compare(stored, later.map(headOf)).unrecorded.filter(({ isAside }) => !isAside);
+    const waiting = compare(stored, later.map(headOf)).unrecorded.filter(waits);
     const unrecorded = waiting.slice(0, most.unrecorded).map(({ sequence, at, ...name }): [number, FateEntry] => {
       const n = before?.unrecorded.get(sequence)?.n ?? this.#fates.nextNumber();
       const fate = { ...clippedName(name, most.id), fate: 'stored' } as const;
       return [sequence, { n, at, fate, decision: undefined, followUps: [], stored: stored.ifPresent }];
     });
     return {
-      count: stored.messages.filter(({ isAside }) => !isAside).length,
-      hasMore: stored.hasMore,
+      count,
+      hasMore,
       states: new Map(earlier.map((entry, index) => [entry, states[index]])),
       unrecorded: new Map(unrecorded),
-      isCut: stored.hasMore || waiting.length > unrecorded.length,
+      isCut: hasMore || waiting.length > unrecorded.length,
     };
   }
 }

@@ -228,6 +228,12 @@ const waits: Table<Wait, undefined> = {
     `${session} gets its stored messages first.`,
     'RFC 6120 §10.1',
   ],
+  'offline-wait': ({ session }) => [
+    'for a new session',
+    `${session} has come after it, and takes earlier messages once the time of the key offline.waitMs has passed. `
+      + 'Its presence or a new message ends that wait early.',
+    'DESIGN D17',
+  ],
   'slow-reader': ({ session }) => [
     `for ${session} to read`,
     `The socket of ${session} is full. If the session ends before it drains, it is decided about again.`,

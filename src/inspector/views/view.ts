@@ -6,6 +6,7 @@ import type { Facet } from './facets.ts';
 import type { FateEntry, MessageEntry } from '../record/message-entry.ts';
 import type { Ring } from '../record/ring.ts';
 import { firstOf } from './first.ts';
+import { isOwed } from './inbox.ts';
 import type { Inbox } from './inbox.ts';
 import { headOf, messageHas, messageOf, searchedHeadOf, sessionsOf } from './message.ts';
 import type { MessageRow } from './message.ts';
@@ -196,11 +197,13 @@ export function openedOf(recorder: Recorder, key: string, since: number): Opened
   const subject = recorder.roll.get(key);
   if (subject === undefined) return undefined;
   const { items, missed } = subject.log.since(since, most.entries);
+  const [row, inbox] = [rowOf(subject, recorder), inboxOf(recorder, subject)];
+  const states = { ...(subject.kind === 'account' && inbox?.states), ...row.states };
   return {
-    row: rowOf(subject, recorder), entries: items.map(cited), missed, last: subject.log.last,
+    row: { ...row, states }, entries: items.map(cited), missed, last: subject.log.last,
     messages: messagesOf(recorder, subject),
     closing: closingOf(subject),
-    ...inboxOf(recorder, subject),
+    ...(inbox && { inbox }),
     ...(subject.kind === 'actor' && described(recorder, key)),
   };
 }
@@ -211,13 +214,9 @@ export function messagesOf({ roll, shownMessages }: Recorder, subject: Pick<Subj
   return concerned.slice(-most.messages).reverse().map((entry) => messageOf(entry, roll));
 }
 
-function inboxOf({ inboxes, store }: Recorder, { kind, name }: Subject): Pick<Opened, 'inbox'> {
-  const [account = ''] = name.split('/', 1);
-  const inbox = inboxes.get(account);
-  const { count, hasMore = false } = store?.counts.get(account) ?? {};
-  const isShown = kind === 'account' || (kind === 'session' && (inbox !== undefined || (count ?? 0) > 0));
-  const stored = count !== undefined && { stored: { count, hasMore } };
-  return isShown ? { inbox: { account, size: 0, undelivered: 0, messages: [], ...inbox, ...stored } } : {};
+function inboxOf(recorder: Recorder, { kind, name }: Subject): Inbox | undefined {
+  const inbox = recorder.inboxOf(name.split('/', 1)[0] ?? name);
+  return kind === 'account' || (kind === 'session' && (isOwed(inbox) || inbox.aside > 0)) ? inbox : undefined;
 }
 
 function described(recorder: Recorder, key: string): { readonly described?: Described } {

@@ -26,7 +26,7 @@ import { openingOf, stanzaWords } from './stanza.js';
 
 const always = ['stream', 'session', 'presence', 'route'];
 /** These come next, if they take part, and then any other machine. */
-const sometimes = ['visit', 'roster', 'iq', 'directed-presence', 'delivery', 'receiver', 'login'];
+const sometimes = ['visit', 'roster', 'iq', 'directed-presence', 'delivery', 'reader', 'login'];
 /** A head has little room. @type {Readonly<Record<string, string>>} */
 const shortNames = { 'directed-presence': 'directed' };
 /** Effects by which somebody else hears of it: contacts, rooms, other resources, other servers. */
@@ -35,11 +35,14 @@ const toPeers = new Set([
   'routeStanza', 'sendAvailable', 'deliverStanza', 'broadcastPresence', 'broadcastNick', 'expelOccupants',
   'sendPing', 'sendLookup',
 ]);
+/** The machines whose states a reader follows. @type {Readonly<Record<string, string>>} */
+const toReader = { 'client.available': 'presence', 'optOut.ended': 'presence', 'session.ended': 'route' };
 /** What comes to a machine by itself: timers, and answers of the server's own. */
-const byItself = /^(xstate\.after|sasl|bind\.(succeeded|failed)|tls\.established|check\.due|visit\.expired)/;
+const byItself =
+  /^(xstate\.after|sasl|bind\.(succeeded|failed)|tls\.established|check\.due|visit\.expired|limit\.|save\.|read\.)/;
 /** What others cause. */
 const byPeers =
-  /^(room\.|check\.|roster\.changed|resource\.replaced|session\.replaced|inbound\.|key\.|occupant\.|affiliation\.)/;
+  /^((room|check|inbound|key|occupant|affiliation)\.|roster\.changed|(resource|session)\.replaced|message\.due)/;
 
 /** The diagram of a session that is open, or of whatever else is.
  *  @param {readonly CitedEntry[]} entries
@@ -110,7 +113,7 @@ function ordersOf(sheets) {
     },
     /** Who has ordered an event. @param {string} machine @param {string} type */
     claim(machine, type) {
-      if (machine === 'receiver' && type === 'client.available') return 'presence';
+      if (machine === 'reader' && Object.hasOwn(toReader, type)) return toReader[type];
       if (machine === 'visit' && toVisits.has(type)) return 'route';
       const index = open.findLastIndex(({ to, event }) => to === machine && event === type);
       return index < 0 ? undefined : open.splice(index, 1)[0]?.by;
@@ -206,14 +209,12 @@ export function arrowsOfTrace(steps, { sheets }) {
     const next = () => step + own.length / 10_000;
     const orders = ordersOf(sheets);
     for (const { machine, of, event, from, to, effects, ignored } of transitions) {
-      // The messages of an inbox share a lifeline: one for each would leave no room for anybody else.
-      const [owner = '', part = ''] = machine === 'inbox' ? of.split(' ') : [of];
-      const line = enter({ id: `${machine} ${owner}`, name: machine, of: owner, machine });
+      const line = enter({ id: `${machine} ${of}`, name: machine, of, machine });
       // Wires are between the machines of one resource; whose the stream is, its name does not say.
       const asked = orders.claim(machine, event.type);
       const by = asked === undefined ? undefined : [...lifelines.values()].findLast((each) => each.machine === asked
         && (isOfOneResource(each.of ?? '', of) || asked === 'stream' || machine === 'stream'));
-      own.push({ n: next(), turn: step, ...time, from: by?.id ?? 'given', to: line, ...stepArrow({ machine, event, from: pathOf(from), to: pathOf(to), effects, ignored }, part) });
+      own.push({ n: next(), turn: step, ...time, from: by?.id ?? 'given', to: line, ...stepArrow({ machine, event, from: pathOf(from), to: pathOf(to), effects, ignored }, '') });
       orders.give(machine, effects);
     }
     const last = own.at(-1)?.to ?? 'given';

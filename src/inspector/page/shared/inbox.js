@@ -8,12 +8,12 @@ export function inboxPart() {
   const title = h('h2', {});
   const about = h('span', {});
   const list = h('ol', { tabindex: 0 });
-  const diagram = h('a', { href: '#/machines/inbox' }, 'Diagram');
+  const diagrams = ['message', 'ledger'].map((name) => h('a', { href: `#/machines/${name}` }, name));
   const element = h(
     'section.inbox',
     { 'aria-label': 'Inbox', hidden: true },
     title,
-    h('p.hint', {}, about, ' ', diagram),
+    h('p.hint', {}, about, ' Diagrams: ', diagrams[0], ', ', diagrams[1], '.'),
     list,
   );
   return {
@@ -22,21 +22,25 @@ export function inboxPart() {
     show(inbox) {
       element.hidden = inbox === undefined;
       if (inbox === undefined) return;
-      const { account, size, messages, stored } = inbox;
-      setText(title, `Inbox of ${account}`);
-      const count = size === 0 ? 'No message is' : size === 1 ? '1 message is' : `${size} messages are`;
-      const owed = `${count} owed${size > messages.length ? `; these are the first ${messages.length}` : ''}.`;
-      if (stored === undefined) setText(about, `${owed} Stored messages are not listed.`);
-      else
-        setText(about, stored.count === 0 ? owed : size === 0 ? storedText(stored) : `${owed} ${storedText(stored)}`);
-      keyed(list, messages, (message) => JSON.stringify(message), messageItem);
+      setText(title, `Inbox of ${inbox.account}`);
+      setText(about, summaryOf(inbox));
+      keyed(list, inbox.messages, (message) => JSON.stringify(message), messageItem);
     },
   };
 }
 
-/** @param {NonNullable<Inbox['stored']>} stored */
-const storedText = ({ count, hasMore }) =>
-  `${hasMore ? 'Over ' : ''}${count} ${count === 1 ? 'message waits' : 'messages wait'} in the store.`;
+/** @param {Inbox} inbox */
+function summaryOf({ size, messages, stored, aside }) {
+  const waits = (/** @type {number} */ count) => `${count} ${count === 1 ? 'message waits' : 'messages wait'}`;
+  const first = size > messages.length ? `; these are the first ${messages.length}` : '';
+  const sentences = [
+    size > 0 && `${size} ${size === 1 ? 'message is' : 'messages are'} owed${first}.`,
+    stored?.count && `${stored.hasMore ? 'Over ' : ''}${waits(stored.count)} in the store.`,
+    aside > 0 && `Only clients without presence have had ${aside}, which the server keeps for an available one.`,
+  ];
+  if (!sentences[0] && !sentences[1]) sentences.unshift('No message is owed.');
+  return [...sentences, stored === undefined && 'Stored messages are not listed.'].filter(Boolean).join(' ');
+}
 
 /** @param {Inbox['messages'][number]} message */
 function messageItem({ position, at, from, id, state, copies }) {
@@ -46,7 +50,8 @@ function messageItem({ position, at, from, id, state, copies }) {
   return h(
     'li',
     {},
-    chip('inbox', state, String(position)),
+    // A message that is never stored lies between two positions.
+    chip('message', state, Number.isInteger(position) ? String(position) : ''),
     h('time', {}, moment(at)),
     h('span', {}, 'from ', h('span.jid', {}, from), id !== undefined && h('small', {}, ` id ${id}`)),
     h('span', {}, holders.length === 0 ? 'no copy' : 'copy at ', h('span.jid', {}, holders.join(', '))),

@@ -161,3 +161,12 @@ describe('replay: from the command line', () => {
   });
 });
 
+
+test('a session of a release with other machines is refused, and the inspector is named', async () => {
+  const transition = { machine: 'inbox', of: 'a@x 1', event: { type: 'copy.sent' }, effects: [], ignored: false };
+  const steps = [{ step: 1, label: 'a', transitions: [{ ...transition, from: 'accepted', to: 'sent' }], shown: [] }];
+  const header = { waystate: 'trace', version: 1, kind: 'session', title: 'Sessions of x', replay: {} } as const;
+  const outcome = await played({ header, steps });
+  expect(outcome).toMatchObject({ exitCode: 2, shown: '' });
+  expect(JSON.stringify(outcome)).toMatch(/the machine inbox, which this one lacks; it can be shown with waystate/);
+});

@@ -16,6 +16,8 @@ import { expectRouteInPlace, wordsOf } from './measures.ts';
 import { expectAsRecorded, statesOn } from './recorded.ts';
 
 const [PRESENCE, ROUTE, WIRES] = ['machines/presence.ts', 'machines/route.ts', 'machines/wires.ts'];
+const READER = 'machines/inbox/reader.ts';
+const droppedAction = ["meta: quiet, actions: 'cancelLimit' } }", 'meta: quiet } }'] as const;
 /** An edit starts all checks of the inspector, which take minutes of processor time, on a machine that may be busy. */
 const slowly = { timeout: 1_800_000 };
 
@@ -130,43 +132,41 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
   );
 
   test('a dropped action is refuted, and the bar leads to its arrow and its line', async () => {
-    const [file, actions] = ['machines/sessions/delivery.ts', "['cancelLimit', 'deliverUnreceived']"];
     const page = await open(`${copy.address}#/machines/route`, { viewport: { width: 1440, height: 900 } });
-    copy.save(file, [actions, "'cancelLimit'"]);
+    copy.save(READER, droppedAction);
     await statusOf(page)
-      .getByText(/Refuted: T1\.e.*delivery alone/)
+      .getByText(/Refuted: T1\.e.*reader alone/)
       .waitFor();
-    await statusOf(page).getByRole('link', { name: 'delivery: postponed, after offlineWait' }).click();
+    await statusOf(page).getByRole('link', { name: 'reader: postponed, after offlineWait' }).click();
     await page
       .locator('.is-failing.lit[data-transition="postponed/after offlineWait/0"]')
       .waitFor({ state: 'attached' });
     const marked = page.locator('.edge:has(.is-failing)');
     const targets = await Promise.all((await marked.all()).map((edge) => edge.getAttribute('data-to')));
-    expect(targets.sort()).toEqual(['live', 'postponed', 'waiting']);
+    expect(targets.sort()).toEqual(['postponed', 'reading', 'waiting']);
     const editor = await page.getByRole('link', { name: 'Open in editor' }).getAttribute('href');
-    expect(editor).toMatch(new RegExp(`^vscode://file/.*/${file}:${lineOf(file, actions)}$`));
+    expect(editor).toMatch(new RegExp(`^vscode://file/.*/${READER}:${lineOf(READER, droppedAction[0])}$`));
     expect(await statusOf(page).locator('[data-tone="good"]').count()).toBe(0);
     await check(page, 'refuted');
-    copy.save(file);
+    copy.save(READER);
     await marked.first().waitFor({ state: 'detached' });
   });
 
   test('a refutation plays on the first screen, and the cases that keep the guarantees are not green', async () => {
-    const file = 'machines/sessions/delivery.ts';
     const page = await open(`${copy.address}#/guarantees`);
     const kept = page.getByRole('cell', { name: 'Kept' }).first();
     const colourOfKept = () =>
       kept.evaluate((cell): string => cell.ownerDocument.defaultView.getComputedStyle(cell).color);
     const green = 'rgb(10, 107, 75)';
     await expect.poll(colourOfKept, { timeout: 120_000 }).toBe(green);
-    copy.save(file, ["['cancelLimit', 'deliverUnreceived']", "'cancelLimit'"]);
-    onTestFinished(() => restore(file));
+    copy.save(READER, droppedAction);
+    onTestFinished(() => restore(READER));
     await page.locator('.story-claim', { hasText: /Broken: .*T1\.e/ }).waitFor();
     await page.getByRole('button', { name: 'Back' }).click();
-    await page.getByRole('img', { name: 'delivery: postponed' }).waitFor();
+    await page.getByRole('img', { name: 'reader: postponed' }).waitFor();
     await check(page, 'refutation');
     await page.reload();
-    await page.getByRole('img', { name: 'delivery: postponed' }).waitFor();
+    await page.getByRole('img', { name: 'reader: postponed' }).waitFor();
 
     await page.getByRole('button', { name: 'Leaving a remote room' }).click();
     expect([await kept.innerText(), await colourOfKept()]).toEqual([
@@ -174,8 +174,8 @@ describe.runIf(isInstalled)('the inspector of a checkout', () => {
       expect.not.stringContaining(green),
     ]);
     await page.getByRole('button', { name: 'The refutation' }).click();
-    await page.getByRole('img', { name: 'delivery: live' }).waitFor();
-    copy.save(file);
+    await page.getByRole('img', { name: 'reader: reading' }).waitFor();
+    copy.save(READER);
     await expect.poll(colourOfKept, { timeout: 120_000 }).toBe(green);
     expect(await page.getByRole('button', { name: 'The refutation' }).count()).toBe(0);
     expect(complaints).toEqual([]);

@@ -26,19 +26,20 @@ describe.runIf(isInstalled)('an inbox, in a browser', () => {
     const inbox = page.getByRole('region', { name: 'Inbox' });
     await inbox.getByText('(detached)').first().waitFor();
     const line = (id: string): unknown =>
-      expect.stringMatching(`sent.*from romeo@localhost/orchard id ${id}copy at juliet@localhost/phone`);
+      expect.stringMatching(`open.*from romeo@localhost/orchard id ${id}copy at juliet@localhost/phone`);
     expect(await inbox.getByRole('listitem').allTextContents()).toEqual([line('first'), line('second')]);
     await picture(page, 'inbox');
     const desk = await person(server, 'juliet', 'desk');
     await desk.send('<presence/>').hears('second');
     await page.locator('.row .waiting').waitFor({ state: 'hidden' });
     await inbox.getByText('No message is owed.').waitFor();
-    await page.locator('.entry', { hasText: 'copy.received' }).first().waitFor();
+    await page.locator('.entry', { hasText: 'save.confirmed' }).first().waitFor();
+    await page.locator('.card.m-ledger .state', { hasText: 'saved' }).waitFor();
     await picture(page, 'inbox-empty');
-    await inbox.getByRole('link', { name: 'Diagram' }).click();
-    await page.locator('.diagram svg[data-machine="inbox"]').waitFor();
+    await inbox.getByRole('link', { name: 'message', exact: true }).click();
+    await page.locator('.diagram svg[data-machine="message"]').waitFor();
     await showDetails(page);
-    await page.locator('svg [data-event="copy.lost"]').first().waitFor({ state: 'attached' });
+    await page.locator('svg [data-event="copy.seen"]').first().waitFor({ state: 'attached' });
     await picture(page, 'inbox-diagram');
     expect(complaints).toEqual([]);
   });

@@ -62,7 +62,7 @@ describe('sequence: who tells whom', () => {
     const { arrows } = await juliet('juliet/balcony sends\n  <presence/>');
     expect(arrows.slice(-5).map(told)).toEqual([
       'stream → presence: presence.available [available]', 'presence → peers: broadcastAvailable',
-      'presence → peers: sendProbes', 'presence → receiver: client.available [available]', 'stream → client: presence',
+      'presence → peers: sendProbes', 'presence → reader: client.available [reading]', 'stream → client: presence',
     ]);
     expect(arrows.map(told)).toContain('client → stream: presence');
     expect(arrows.find(({ text }) => text === 'presence.available')?.detail).toMatchObject({ spec: expect.arrayContaining([expect.stringMatching(/^RFC 6121/)]), facts: expect.arrayContaining([['priority', '0']]) });
@@ -121,14 +121,6 @@ romeo/orchard sends
     expect(arrows.map(told)).toContain('session juliet@localhost/balcony → route juliet@localhost/balcony: drain.begun [closed]');
     expect(arrows.map(told)).toContain('route juliet@localhost/balcony → stream s1: route.closed [closed]');
     expect(lifelines).toContainEqual({ id: 'to juliet@localhost/balcony', name: 'juliet@localhost/balcony' });
-  });
-
-  test('the messages of an inbox share one lifeline', () => {
-    const sent = { machine: 'inbox', event: { type: 'copy.sent' }, from: 'accepted', to: 'sent' };
-    const transitions = ['a@x 1', 'a@x 2', 'b@x 1'].map((of) => ({ ...sent, of, effects: [], ignored: false }));
-    const { arrows, lifelines } = arrowsOfTrace([{ step: 1, label: 'three', transitions, shown: [] }], { sheets });
-    expect(lifelines.map(({ id }) => id)).toEqual(['given', 'inbox a@x', 'inbox b@x']);
-    expect(arrows.slice(1).map(({ text }) => text)).toEqual(['copy.sent 1', 'copy.sent 2', 'copy.sent 1']);
   });
 
   test('a trace of very many has no more than so many lifelines', () => {

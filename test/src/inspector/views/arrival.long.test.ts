@@ -87,6 +87,24 @@ test('a message waits for a first presence, and for the stored messages of its s
   expect(await rows()).toEqual(['b stored offline', 'c waiting stored-first']);
 });
 
+test('a message waits for a session that has come after it, and for the presence of another session', async () => {
+  const romeo = await begin({ archive: { accounts: false } });
+  const phone = await world.connect('juliet', 'phone');
+  phone.send('<enable xmlns="urn:xmpp:sm:3"/>');
+  romeo.send(chat('juliet@localhost/phone', 'a'));
+  await world.settle();
+  await world.connect('juliet', 'desk');
+  phone.send('</stream:stream>');
+  expect(await rows()).toEqual(['a waiting offline-wait']);
+  expect(await texts()).toContain('juliet@localhost/desk has come after it');
+  const tablet = await world.connect('juliet', 'tablet');
+  world.heldAccount = 'juliet@localhost';
+  tablet.send('<presence/>');
+  romeo.send(chat('juliet@localhost', 'b'));
+  expect(await rows()).toEqual(['a waiting first-presence', 'b waiting first-presence']);
+  expect((await texts()).match(/(?<=first presence of )\S+/g)).toEqual(Array(2).fill('juliet@localhost/tablet'));
+});
+
 test('another server: the link is awaited, fails, or is not allowed', async () => {
   const romeo = await begin({ federation: { ...defaultFederation, deny: ['denied.test'], queueLimit: 1 } });
   let stream = '';

@@ -3,8 +3,8 @@ import { h } from '../../shared/dom.js';
 
 /** What is to be seen, and where. @type {readonly (readonly [question: string, ...links: readonly (readonly [text: string, href: string])[]])[]} */
 const questions = [
-  ['Why is a message to somebody without presence delivered?', ['Watch it happen', '#/traces/example:article/20'], ['The whole example', '#/traces/example:article']],
-  ['What happens to a route when a client closes its stream?', ['Watch a route drain', '#/traces/example:article/35'],
+  ['Why is a message to somebody without presence delivered?', ['Watch it happen', '#/traces/example:article/22'], ['The whole example', '#/traces/example:article']],
+  ['What happens to a route when a client closes its stream?', ['Watch a route drain', '#/traces/example:article/33'],
     ['The route\'s machine', '#/machines/route'], ['Closed routes', '#/live/find/session/route:closed']],
   ['What went wrong in Openfire?', ['The bug and its cure', '#/guarantees'],
     ['No route before presence', '#/traces/example:openfire-no-route'],

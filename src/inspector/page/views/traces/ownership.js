@@ -38,12 +38,12 @@ export class Ownership {
   }
 
   /** Learns from a transition before it says whose it is.
-   *  @param {{ readonly machine: string, readonly of: string, readonly to?: unknown }} transition
+   *  @param {Readonly<{ machine: string, of: string, from?: unknown, to?: unknown }>} transition
    *  @returns {Place} */
-  of({ machine, of, to }) {
+  of({ machine, of, from, to }) {
     const step = this.#step;
-    // A login begins just before its stream is bound.
-    if (machine === 'login' && to === 'bound')
+    // A login and a reader begin just before their stream is bound.
+    if ((machine === 'login' && to === 'bound') || (machine === 'reader' && from === 'unbound'))
       for (const each of step?.transitions ?? []) if (each.machine === 'stream') this.of(each);
     const jid = step !== undefined && machine === 'stream' && to === 'bound' ? boundJid(step, of) : undefined;
     if (step !== undefined && jid !== undefined) {
