@@ -22,7 +22,7 @@ import { eventsOf, inventory as inventoryOfBb8e8f81 } from './data-bb8e8f81/inve
 import { inventory as inventoryOfFe710d23 } from './data-fe710d23/inventory.ts';
 import { inventory as inventoryOfSchema6, serveStored } from './data-schema-6/inventory.ts';
 import type { Server } from './data-schema-6/inventory.ts';
-import { inventory as inventoryOfSchema9, sessionsIn } from './data-schema-9/inventory.ts';
+import { cell, inventory as inventoryOfSchema9, sessionsIn } from './data-schema-9/inventory.ts';
 import { expectIndexedRooms } from './indexed-rooms.ts';
 
 type Kind = 'sqlite' | 'postgres';
@@ -144,14 +144,31 @@ function withAllScopes(_key: string, value: { scopes?: string[]; moreScopes?: st
   return { ...token, scopes: [...scopes, ...moreScopes] };
 }
 
+interface Inventory {
+  readonly resumed?: { readonly rosaline: { readonly heard: readonly string[] } };
+  readonly ofOrder?: { readonly rooms: { readonly items: readonly { readonly room: string }[] } };
+}
+
+/** The sessions that these releases have saved end, and so does their temporary room. Rosaline gets the chat that was
+ *  on its way. Before it comes one that she had read, since only a resumption would have acknowledged that. */
+function withEndedSessions({ resumed, ofOrder, ...rest }: Inventory): object {
+  const chats = resumed?.rosaline.heard.filter((xml) => xml.includes(' type="chat"'));
+  const items = ofOrder?.rooms.items.filter(({ room }) => room !== cell);
+  return {
+    ...rest,
+    ...(chats && { loggedIn: { rosaline: [expect.stringContaining(' id="handled"'), ...chats], laurence: [] } }),
+    ...(items && { ofOrder: { ...ofOrder, rooms: { items, total: items.length } } }),
+  };
+}
+
 async function expectWhole(release: Release, kind: Kind, data: string, store?: string): Promise<void> {
   const folder = pathOf(release, kind);
   if (release.startsAt !== undefined) setClockOfChildren(release.startsAt(folder));
   const server = await serveStored(pathOf(release), data, { store });
   const found = await release.inventory(server, folder).finally(() => server.stop());
   expect(server.complaints).toEqual([]);
-  const expected = JSON.parse(readFileSync(join(folder, 'inventory.json'), 'utf8'), withAllScopes) as object;
-  expect(JSON.parse(JSON.stringify(found))).toMatchObject(expected);
+  const expected = JSON.parse(readFileSync(join(folder, 'inventory.json'), 'utf8'), withAllScopes) as Inventory;
+  expect(JSON.parse(JSON.stringify(found))).toMatchObject(withEndedSessions(expected));
   await expectIndexedRooms(await (store ? postgresStore({ url: store }) : sqliteStore({ directory: data })));
 }
 
@@ -207,7 +224,8 @@ test.each([sixth, seventh, eighth, ninth, tenth])(
     setClockOfChildren(sessionsIn(folder).stoppedAt + 1_000);
     const events = await eventsOf(folder, copyOf(release, 'sqlite'));
     const missed = events.flatMap(({ type, data }) => (type === 'message.missed' ? data.user : []));
-    expect(missed).toEqual(['sampson@localhost', 'abram@localhost']);
+    // Rosaline's saved session ends without its messages.
+    expect(missed.toSorted()).toEqual(['abram@localhost', 'rosaline@localhost', 'sampson@localhost']);
   },
 );
 

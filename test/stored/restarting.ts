@@ -49,6 +49,11 @@ export class Restarting {
     await this.talk(`<resume xmlns="urn:xmpp:sm:3" previd="${saved.id}" h="${saved.handled}"/>`);
   }
 
+  /** The presence that the rooms have read since the start, as room and type. */
+  get toRooms(): readonly string[] {
+    return this.#rooms.heard.map(({ attrs }) => `${String(attrs.to).split('@')[0]} ${attrs.type ?? 'available'}`);
+  }
+
   async logIn(): Promise<void> {
     this.#juliet = await this.#world.connect('juliet', 'phone');
     this.#juliet.send('<enable xmlns="urn:xmpp:sm:3" resume="true"/>');
@@ -84,4 +89,16 @@ export class Restarting {
     const notes = (await this.#world.store.perform({ op: 'note.list', shard: 0 } as never)) as unknown as Note[];
     return { notes, id: this.#id, handled: this.#handled };
   }
+}
+
+/** Stops a server whose one session has a visit of each kind. */
+export async function stopWithVisits(): Promise<Saved> {
+  const server = new Restarting();
+  await server.start();
+  await server.logIn();
+  await server.talk(enter('former'), welcome('former'));
+  await server.logIn();
+  await server.talk(enter('present') + enter('leaving'), welcome('present') + welcome('leaving'));
+  await server.talk(leave('leaving'), welcome('unrequested'));
+  return server.stop();
 }

@@ -1,8 +1,8 @@
-/** A session that 0.4.0 has saved keeps its visits, and so does one of today. @module */
+/** A saved session keeps its visits. One that 0.4.0 has saved ends, and its rooms are told. @module */
 import { expect, test } from 'vitest';
 import { HANDOFF_KEY } from '../../src/core/store/shards.ts';
-import saved from './data-b6b4fd04/visits.json' with { type: 'json' };
-import { Restarting, enter, goodbye, leave, lost, welcome } from './restarting.ts';
+import released from './data-b6b4fd04/visits.json' with { type: 'json' };
+import { Restarting, enter, goodbye, leave, lost, stopWithVisits, welcome } from './restarting.ts';
 import type { Saved } from './restarting.ts';
 
 async function resumed(from: Saved): Promise<Restarting> {
@@ -11,7 +11,14 @@ async function resumed(from: Saved): Promise<Restarting> {
   return server;
 }
 
-test('its route waits for the room that it is in and the one that it has left, and speaks for the unasked', async () => {
+const saved = await stopWithVisits();
+
+test('a session of 0.4.0 ends, and leaves its rooms', async () => {
+  const left = ['former unavailable', 'leaving unavailable', 'present unavailable'];
+  expect((await resumed(released)).toRooms.toSorted()).toEqual(left);
+});
+
+test('the route of a saved session waits for its present and its left room, and speaks for the unasked', async () => {
   const server = await resumed(saved);
   expect(await server.talk('</stream:stream>', goodbye('present'))).toEqual(['present unavailable 110']);
   const last = ['leaving unavailable 110', 'unrequested unavailable 110 333', 'closed'];
@@ -29,18 +36,7 @@ test('the goodbye to its former session settles nothing', async () => {
   expect((await server.talk('', welcome('former') + goodbye('former'))).at(-1)).toBe('closed');
 });
 
-test('a goodbye that the server had said to the former session is not passed on', async () => {
-  // Only a cluster's node sets `isSaid`, so it is added here as 0.4.0 writes it.
-  const withFlag = (text: string): string =>
-    text.replace('["former@far.localhost",{', (start) => `${start}"isSaid":true,`);
-  const server = await resumed({
-    ...saved,
-    notes: saved.notes.map((each) => ({ ...each, text: withFlag(each.text) })),
-  });
-  expect(await server.talk('', goodbye('former') + goodbye('leaving'))).toEqual(['leaving unavailable 110']);
-});
-
-test("today's session remembers over a restart that the server has spoken for a room", async () => {
+test('a session remembers over a restart that the server has spoken for a room', async () => {
   const before = new Restarting();
   await before.start();
   await before.logIn();
