@@ -23,15 +23,12 @@ export const deploymentFaults: readonly CodeFault[] = [
     'if (!session.isReachable || !session.isAvailable) return;',
   ),
   fault(
-    'sqlite-skips-events-without-presence',
+    'sqlite-skips-events',
     'T1',
-    "With SQLite, a room's stored events wait for presence.",
-    'sqlite-aside.ts',
-    `FROM aside WHERE account = :id AND sequence > :after AND sequence <= coalesce((
-      SELECT sequence FROM offline WHERE account = :id AND sequence > :after AND sequence <= :upTo`,
-    `FROM offline WHERE account = :id AND sequence > :after AND sequence <= coalesce((
-      SELECT sequence - 1 FROM offline WHERE account = :id AND sequence > :after AND sequence <= :upTo
-        AND shared IS NULL`,
+    "With SQLite, a room's stored events never arrive.",
+    'sqlite-inbox.ts',
+    'logs.messages(log, positions)',
+    '[...logs.messages(log, positions)].filter(({ room }) => room === undefined)',
   ),
   fault(
     'padding-needs-presence',
@@ -45,9 +42,9 @@ export const deploymentFaults: readonly CodeFault[] = [
     'next-page-needs-presence',
     'T1',
     'Only the first page of stored messages comes without presence.',
-    'removals.ts',
-    '(isDone || account.canSetAside) && takesStored(session);',
-    '(isDone || account.canSetAside) && takesStored(session) && session.isAvailable;',
+    'writer.ts',
+    "if (!inbox.texts.hasTag('idle')) return;",
+    "if (!inbox.texts.hasTag('idle') || (inbox.page.size > 0 && !reader.session.isAvailable)) return;",
   ),
   fault(
     'filter-drops-for-the-unavailable',
@@ -75,10 +72,10 @@ export const deploymentFaults: readonly CodeFault[] = [
     'T1',
     'What waits for a detached session without presence is lost when nobody resumes it.',
     'end.ts',
-    '  markDisplaced(kernel, outbox);',
+    "  advanceOutbox(kernel, resource, { type: 'queue.released' });",
     `  if (!resource.isAvailable && kernel.at - outbox.detachedAt > 500_000)
     for (const each of outbox.waiting.splice(0)) each.receipt?.(true);
-  markDisplaced(kernel, outbox);`,
+  advanceOutbox(kernel, resource, { type: 'queue.released' });`,
   ),
   fault(
     'subject-needs-presence',
@@ -93,10 +90,11 @@ export const deploymentFaults: readonly CodeFault[] = [
   fault(
     'restored-session-needs-presence',
     'T1',
-    'After a restart, a saved session gets no stored message until it becomes available.',
-    'cursor.ts',
-    'this.firstPageAt = saved.firstPageAt;',
-    'this.state = { ...this.state, seen: 1_000, had: [] };',
+    'After a restart, a saved session without presence counts as having had the stored messages.',
+    'moved-log.ts',
+    "if (state !== 'waiting') advanceReader(reader, { type: event });",
+    `if (!session.isAvailable) log.needs.had.set(session.resourcepart, RangeSet.upTo(log.needs.head));
+  if (state !== 'waiting') advanceReader(reader, { type: event });`,
   ),
   fault(
     'goodbye-skips-a-detached-client',
@@ -162,9 +160,9 @@ export const deploymentFaults: readonly CodeFault[] = [
     'set-aside-counts-as-waiting',
     'T1',
     'With SQLite, what a client without presence has read still counts against offline.limit.',
-    'sqlite-offline.ts',
-    'count.run(upTo, place.waiting, place.id);',
-    'count.run(upTo, place.waiting + upTo - after, place.id);',
+    'sqlite-inbox.ts',
+    'logs.recount(log, ledger);',
+    'logs.recount(log, ledger.aside.length > 0 ? { ...ledger, open: ledger.aside } : ledger);',
   ),
   fault(
     'full-outbox-drops-goodbye',
