@@ -62,6 +62,8 @@ export interface Programme {
   readonly clients: readonly Script[];
   /** One request of this kind may fail. */
   readonly mayFail?: StoreOperation;
+  /** The loading of a ledger has a time of its own. Otherwise it follows the reading of the account at once. */
+  readonly loadsSlowly?: true;
   /** The server sets aside what only resources without available presence have had. Otherwise `asideTime` is 0. */
   readonly setsAside?: true;
   /** The time for the return of a client may run out, at any moment while it is away. */

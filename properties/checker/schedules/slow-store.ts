@@ -5,9 +5,10 @@
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { Effect } from '../../../src/core/effect.ts';
 import type { Input, StreamId } from '../../../src/core/input.ts';
-import type { StoreOperation } from '../../../src/core/store/store.ts';
 import { accountsOf, contentsOf } from '../../random/world/contents.ts';
 import type { Contents } from '../../random/world/contents.ts';
+import { hasNetwork } from './programme.ts';
+import type { Programme } from './programme.ts';
 
 type Asked = Extract<Effect, { type: 'store' }>;
 
@@ -28,17 +29,22 @@ interface Waiting {
   readonly asked: Asked;
   /** Whether it still waits for output to leave. */
   isBehind: boolean;
+  readonly hasOwnTime: boolean;
 }
 
-/** Each request with a time of its own multiplies the schedules. A message that is set aside is delivered already, and
- *  no judge reads when a user was last seen, what she has missed, or which accounts were removed. */
-const isUnrelated = (request: Asked['operation']): boolean =>
-  request.op === 'offline.append' ? request.aside !== undefined : /^(document|missed|item)\./.test(request.op);
+/** Each request with a time of its own multiplies the schedules. No client waits for a save without texts, and no judge
+ *  reads when a user was last seen, what she has missed, or which accounts were removed. */
+function isUnrelated(request: Asked['operation'], programme: Programme): boolean {
+  if (request.op === programme.mayFail) return false;
+  if (request.op === 'inbox.load') return programme.loadsSlowly !== true;
+  if (request.op === 'inbox.save') return request.texts.length === 0 || hasNetwork(programme);
+  return /^(document|missed|item)\./.test(request.op);
+}
 
 /** The requests that wait, and the store itself. */
 export class SlowStore {
   readonly contents: Contents;
-  readonly #mayFail: StoreOperation | undefined;
+  readonly #programme: Programme;
   readonly #leaving: (stream: StreamId) => Leaving;
   readonly #times = new Map<string, number>();
   #waiting: Waiting[] = [];
@@ -46,21 +52,22 @@ export class SlowStore {
   onCommit?: (request: Asked['operation'], reply: unknown) => void;
   onRefusal?: (request: Asked['operation']) => void;
 
-  constructor(
-    accounts: readonly BareJid[], mayFail: StoreOperation | undefined, leaving: (stream: StreamId) => Leaving,
-  ) {
+  constructor(accounts: readonly BareJid[], programme: Programme, leaving: (stream: StreamId) => Leaving) {
     this.contents = contentsOf(accounts);
-    this.#mayFail = mayFail;
+    this.#programme = programme;
     this.#leaving = leaving;
   }
 
-  /** Takes a request of the core. */
-  ask(asked: Asked): void {
-    const accounts = accountsOf(asked.operation);
-    const what = `${asked.operation.op} of ${accounts.join(' and ')}`;
+  /** Takes a request of the core.
+   *  @param followsStored stored messages have just been sent; a live one leaves the process at once */
+  ask(asked: Asked, followsStored: boolean): void {
+    const { operation, after } = asked;
+    const hasOwnTime = after === undefined ? !isUnrelated(operation, this.#programme) : followsStored;
+    const accounts = accountsOf(operation);
+    const what = `${operation.op} of ${accounts.join(' and ')}`;
     const time = (this.#times.get(what) ?? 0) + 1;
     this.#times.set(what, time);
-    this.#waiting.push({ name: `${what}, ${time}`, accounts, asked, isBehind: asked.after !== undefined });
+    this.#waiting.push({ name: `${what}, ${time}`, accounts, asked, isBehind: after !== undefined, hasOwnTime });
   }
 
   /** What may happen next, in a fixed order. */
@@ -73,7 +80,7 @@ export class SlowStore {
         const isNext = !accounts.some((account) => served.has(account));
         for (const account of accounts) served.add(account);
         if (isNext) moves.push({ turn: 'answer', request: name });
-        if (isNext && asked.operation.op === this.#mayFail && !this.#hasRefused)
+        if (isNext && asked.operation.op === this.#programme.mayFail && !this.#hasRefused)
           moves.push({ turn: 'fail', request: name });
       }
     }
@@ -104,8 +111,10 @@ export class SlowStore {
   /** Answers what no programme is about, in its order and at no time of its own.
    *  @returns what the core is told; undefined when there is no such request */
   answerInPassing(): Input | undefined {
-    for (const { name, asked: { operation } } of this.#waiting) {
-      const answer = isUnrelated(operation) ? this.make({ turn: 'answer', request: name }) : undefined;
+    const isInPassing = ({ request }: StoreMove): boolean =>
+      this.#waiting.some(({ name, hasOwnTime }) => name === request && !hasOwnTime);
+    for (let move; (move = this.moves().find(isInPassing)) !== undefined;) {
+      const answer = this.make(move);
       if (answer !== undefined) return answer;
     }
     return undefined;

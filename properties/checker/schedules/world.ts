@@ -117,6 +117,7 @@ export class World {
     this.#log.endWaits();
     this.#settle();
     this.#closeAll();
+    this.#retrySaves();
     this.#logInLast();
     this.#closeAll();
     // Links and drains end by their timers. A server without a network must have no timer left (T8).
@@ -147,6 +148,13 @@ export class World {
         sessions.say(session, { do: 'close' }, '');
         this.#settle();
       }
+    }
+  }
+
+  #retrySaves(): void {
+    for (const move of this.#expiries((driver) => driver.timersOf('saveDelay'))) {
+      this.make(move);
+      this.#settle();
     }
   }
 
@@ -225,7 +233,7 @@ export class World {
   #expire({ domain, driver }: Site, timer: string): void {
     if (!driver.timers.has(timer)) return;
     if (timer.startsWith('session')) this.#ranOutAt.push(this.#clock.now + 1);
-    else if (!timer.startsWith('wait')) this.#note(timer.startsWith('route') ? 'drain' : 'link', domain);
+    else if (!/^(wait|saveDelay)/.test(timer)) this.#note(timer.startsWith('route') ? 'drain' : 'link', domain);
     driver.expire(timer);
   }
 

@@ -45,9 +45,8 @@ const silentWhileAvailable = dropping(
 
 /** Has the store forget what it is asked to set aside: whoever connects first takes it away from everybody else. */
 const forgetful: CoreMaker = tampered(() => (effects) => effects.map((effect) => {
-  if (effect.type !== 'store' || effect.operation.op !== 'offline.remove') return effect;
-  const { op, account, ranges } = effect.operation;
-  return { ...effect, operation: { op, account, ranges } };
+  if (effect.type !== 'store' || effect.operation.op !== 'inbox.save') return effect;
+  return { ...effect, operation: { ...effect.operation, ledger: { ...effect.operation.ledger, aside: [], had: [] } } };
 }));
 
 const withoutFates: CoreMaker = (config) => {

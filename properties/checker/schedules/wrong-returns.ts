@@ -127,6 +127,15 @@ const keepsInbox: CoreMaker = toldMore(() => {
   };
 });
 
+/** Appends the first text of a save once more. */
+const storesTwice: CoreMaker = replacing((effect) => {
+  if (effect.type !== 'store' || effect.operation.op !== 'inbox.save') return [effect];
+  const { account, texts: [text] } = effect.operation;
+  if (text === undefined || !('xml' in text)) return [effect];
+  const operation = { op: 'offline.append', account, at: text.at, xml: text.xml, limit: Infinity } as const;
+  return [effect, { ...effect, request: -effect.request, operation }];
+});
+
 /** All of them. */
 export const wrongReturns: readonly WrongCore[] = [
   {
@@ -198,14 +207,10 @@ export const wrongReturns: readonly WrongCore[] = [
     makeCore: puttingFirst((effect, input) => input.type === 'timer.fired' && isSend(effect, goodbye)),
   },
   {
-    name: 'stores what it deals out for each who had it',
+    name: 'stores twice what nobody has received',
     refutes: ['T3'],
     programme: 'three resources are away, and none comes back',
-    makeCore: replacing((effect, input) =>
-      input.type === 'timer.fired' && effect.type === 'store' && effect.operation.op === 'offline.append'
-        ? [effect, { ...effect, request: -effect.request }]
-        : [effect],
-    ),
+    makeCore: storesTwice,
   },
   {
     name: 'leaves a session to the stream that had it',

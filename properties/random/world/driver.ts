@@ -85,8 +85,8 @@ export class Driver {
     this.#reactions.push(reaction);
   }
 
-  /** The running timers that end resumption windows, drains, or the wait after an account's removal. */
-  timersOf(kind: 'session' | 'route' | 'departed' | 'wait'): string[] {
+  /** The running timers that end resumption windows, drains or a wait, or that have a ledger saved. */
+  timersOf(kind: 'session' | 'route' | 'departed' | 'wait' | 'saveDelay'): string[] {
     return [...this.timers.keys()].filter((timer) => timer.startsWith(kind));
   }
 

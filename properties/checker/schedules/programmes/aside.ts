@@ -10,6 +10,7 @@ export const asideProgrammes: readonly Programme[] = [
   {
     name: 'a device connects while a message is stored',
     about: 'Juliet writes to Romeo while his device connects, which sends no presence.',
+    loadsSlowly: true,
     setsAside: true,
     mayExpire: 'wait',
     before: connected(balcony),

@@ -16,6 +16,7 @@ export const messageProgrammes: readonly Programme[] = [
   {
     name: 'bare and full while the recipient connects',
     about: 'Romeo connects and becomes available, while Juliet sends to his bare JID, to his full JID and to the bare one again.',
+    loadsSlowly: true,
     before: connected(balcony),
     clients: [{ jid: orchard, does: [connect, available()] }, { jid: balcony, does: [chat(romeo), normal(orchard), normal(romeo)] }],
     erased: romeo,
@@ -101,14 +102,14 @@ export const messageProgrammes: readonly Programme[] = [
     about: 'A message waits for Romeo; the store may fail to read it when he becomes available, and Juliet sends another.',
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...connected(orchard)],
     clients: [{ jid: orchard, does: [available(), unavailable, available()] }, { jid: balcony, does: [chat(romeo)] }],
-    mayFail: 'offline.read',
+    mayFail: 'inbox.read',
   },
   {
     name: 'the store fails to forget what was flushed',
     about: 'A message waits for Romeo; the store may fail to forget it once it is delivered, and Juliet sends another.',
     before: [...connected(balcony), { jid: balcony, does: [chat(romeo)] }, ...connected(orchard)],
     clients: [{ jid: orchard, does: [available(), close] }, { jid: balcony, does: [chat(romeo)] }],
-    mayFail: 'offline.remove',
+    mayFail: 'inbox.save',
   },
   {
     name: 'one of two to whom the store is emptied dies',
