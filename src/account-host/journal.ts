@@ -1,6 +1,5 @@
-/** What a restart needs of one user: each message that neither a client nor the stored ones have, each session that
- *  others know of, and the counts of ended ones. A message is saved once. A later release reads these records too.
- *  @module */
+/** What a restart needs of one user beside her log: each session that others know of, the counts of ended ones, and
+ *  each returned message whose error is not safe yet. A later release reads these records too. @module */
 import type { AccountEvent } from '../../machines/account/api.ts';
 import type { SessionRecord } from '../../machines/account/records.ts';
 import { isOwedGoodbye } from '../../machines/resource/addresses.ts';
@@ -23,10 +22,9 @@ export interface Seen {
   readonly isGone?: true;
 }
 
+/** Up to 0.10.0, each message that a session held had such a record, with its place in `order` or else in `number`. */
 export interface SavedMessage {
-  readonly number: number;
-  /** Its place at a restart, or else `number` is. One that enters the inbox anew keeps it, or has 0 if it came from the
-   *  store. */
+  readonly number?: number;
   readonly order?: number;
   readonly event: Acceptance;
 }
@@ -39,10 +37,7 @@ export type Saved = SavedMessage | Seen | SavedCount;
 
 export const textOf = (saved: Saved): string => JSON.stringify({ version: VERSION, ...saved });
 
-export const orderOf = ({ order, number }: Omit<SavedMessage, 'event'>): number => order ?? number;
-
-export const keyOf = (saved: { readonly number: number } | Seen): string =>
-  'number' in saved ? `message ${saved.number}` : `session ${JSON.stringify([saved.session, saved.room])}`;
+export const keyOf = ({ session, room }: Seen): string => `session ${JSON.stringify([session, room])}`;
 
 /** @throws Error for a text that this release has not written */
 export function savedIn({ text }: AccountsRecord): Saved {
@@ -54,7 +49,6 @@ export function savedIn({ text }: AccountsRecord): Saved {
 interface Change {
   /** The record as it is now. Asked when the store's turn has come, so that many changes take one text. */
   readonly text: () => string | undefined;
-  readonly onSaved?: () => void;
 }
 
 export class Journal {
@@ -136,10 +130,7 @@ export class Journal {
           .filter(({ key, text }) => (text === undefined ? this.keys.delete(key) : this.keys.add(key)));
         return records.length === 0 ? undefined : this.#save(records);
       },
-      done: () => {
-        for (const [, { onSaved }] of changes) onSaved?.();
-        onDone?.();
-      },
+      done: () => onDone?.(),
       failed: () => {
         for (const [key, change] of changes) {
           this.keys.add(key);

@@ -1,5 +1,6 @@
-/** One user's calls of the store: one at a time and in their order. A call that fails holds up no other, and its owner
- *  makes it again after a pause. Only this queue follows a call beyond its timeout. @module */
+/** One user's calls of the store: her writes one at a time and in their order, and beside them her reads. A call that
+ *  fails holds up no other, and its owner makes it again after a pause. Only this queue follows a call beyond its
+ *  timeout. @module */
 import type { HubClock } from '../hub/platform.ts';
 import type { CallLimit } from './call-limit.ts';
 
@@ -9,15 +10,16 @@ const LONGEST_PAUSE_MS = 5_000;
 const OVERDUE_MS = 30_000;
 
 export interface StoreCall<Result = unknown> {
-  readonly method: 'append' | 'load' | 'delete' | 'setAside' | 'save';
+  readonly method: 'loadLedger' | 'readTexts' | 'saveLedger' | 'save';
+  /** It waits for no write, since a client may wait for it. */
+  readonly isRead?: true;
   begin(): Result | PromiseLike<Result>;
   /** If it throws, the result was malformed, and the call has failed. */
   done(result: Result): void;
   /** @param isOpen it has only timed out, so the store may still carry it out, even behind later ones */
   failed(error: unknown, isOpen: boolean): void;
-  /** Such a call has ended. Only one that does no harm when it is late may lack this.
-   *  @param result undefined if it has failed */
-  endedLate?(result: Result | undefined): void;
+  /** Such a call has ended. Only one that does no harm when it is late may lack this. */
+  endedLate?(): void;
 }
 
 export interface Surroundings {
@@ -31,40 +33,55 @@ export interface Surroundings {
 export const isPromise = (value: unknown): value is PromiseLike<unknown> =>
   typeof (value as PromiseLike<unknown> | undefined)?.then === 'function';
 
+interface Lane {
+  readonly calls: StoreCall[];
+  isBusy: boolean;
+}
+
+interface Owner {
+  /** The user has a client, whose reads need not wait for the calls of other users. */
+  hasClient(): boolean;
+  onEmpty(): void;
+}
+
 export class StoreQueue {
   /** Somebody waits for the queue to run empty, which it never might beside retries. `retryNow` makes up for them. */
   holdsRetries = false;
-  readonly #calls: StoreCall[] = [];
+  readonly #reads: Lane = { calls: [], isBusy: false };
+  readonly #writes: Lane = { calls: [], isBusy: false };
   readonly #surroundings: Surroundings;
-  readonly #onEmpty: () => void;
-  #isBusy = false;
+  readonly #owner: Owner;
+  #isRetrying = false;
   #awaitsLimit = false;
   /** How many calls with `endedLate` have timed out, and not ended. A list would retain those that never do. */
   #overdue = 0;
   #pauseMs = FIRST_PAUSE_MS;
   #pause: { readonly timer: unknown; readonly owners: Set<{ retry(): void }> } | undefined;
 
-  constructor(surroundings: Surroundings, onEmpty: () => void) {
+  constructor(surroundings: Surroundings, owner: Owner) {
     this.#surroundings = surroundings;
-    this.#onEmpty = onEmpty;
+    this.#owner = owner;
   }
 
   get isEmpty(): boolean {
-    return this.#calls.length === 0;
+    return this.#reads.calls.length + this.#writes.calls.length === 0;
   }
 
   /** Whether a call will be made again after a pause, or may have to be corrected when it ends. */
   get hasRetries(): boolean {
-    return this.#pause !== undefined || this.#overdue > 0;
+    return this.#pause !== undefined || this.hasOverdue;
   }
 
-  /** Whether a client waits for this queue: its live messages come behind the stored ones. */
-  get hasLoad(): boolean {
-    return this.#calls.some(({ method }) => method === 'load');
+  get hasOverdue(): boolean {
+    return this.#overdue > 0;
   }
 
   add<Result>(call: StoreCall<Result>): void {
-    this.#calls.push(call);
+    this.#laneOf(call).calls.push(call);
+  }
+
+  #laneOf({ isRead }: StoreCall): Lane {
+    return isRead === true ? this.#reads : this.#writes;
   }
 
   /** Has the owner of a failed call try again after a pause, which doubles while failures go on. */
@@ -80,22 +97,30 @@ export class StoreQueue {
 
   retryNow(): void {
     const pause = this.#pause;
-    const wasBusy = this.#isBusy;
+    const wasRetrying = this.#isRetrying;
     this.#pause = undefined;
     if (pause !== undefined) this.#surroundings.clock.clearTimeout(pause.timer);
     // The queue must not seem to have run empty before each owner has added its calls.
-    this.#isBusy = true;
+    this.#isRetrying = true;
     for (const owner of pause?.owners ?? []) owner.retry();
-    this.#isBusy = wasBusy;
+    this.#isRetrying = wasRetrying;
     this.proceed();
   }
 
   /** Makes the calls that wait. With a store that answers at once, all are done when it returns. */
   proceed(): void {
-    if (this.#isBusy) return;
-    for (let call = this.#calls[0]; call !== undefined; call = this.#calls[0]) {
-      if (this.#surroundings.calls.isReached && !this.hasLoad) return this.#awaitLimit();
-      this.#isBusy = true;
+    if (this.#isRetrying) return;
+    this.#proceedIn(this.#reads);
+    this.#proceedIn(this.#writes);
+    if (!this.isEmpty) return;
+    if (this.#pause === undefined) this.#pauseMs = FIRST_PAUSE_MS;
+    this.#owner.onEmpty();
+  }
+
+  #proceedIn(lane: Lane): void {
+    for (let call = lane.calls[0]; call !== undefined && !lane.isBusy; call = lane.calls[0]) {
+      if (this.#surroundings.calls.isReached && !(call.isRead && this.#owner.hasClient())) return this.#awaitLimit();
+      lane.isBusy = true;
       try {
         const result = call.begin();
         if (isPromise(result)) return this.#await(call, result);
@@ -103,10 +128,8 @@ export class StoreQueue {
       } catch (error) {
         this.#fail(call, error);
       }
-      this.#isBusy = false;
+      lane.isBusy = false;
     }
-    if (this.#pause === undefined) this.#pauseMs = FIRST_PAUSE_MS;
-    this.#onEmpty();
   }
 
   #awaitLimit(): void {
@@ -121,13 +144,13 @@ export class StoreQueue {
   #await(call: StoreCall, answer: PromiseLike<unknown>): void {
     const { clock, calls, storeTimeout } = this.#surroundings;
     let isOpen = true;
-    const end = (conclude: () => void, result?: unknown): void => {
-      if (!isOpen) return this.#endLate(call, result);
+    const end = (conclude: () => void): void => {
+      if (!isOpen) return this.#endLate(call);
       isOpen = false;
       clock.clearTimeout(timer);
       conclude();
       calls.end();
-      this.#isBusy = false;
+      this.#laneOf(call).isBusy = false;
       this.proceed();
     };
     const delayMs = storeTimeout === Infinity ? OVERDUE_MS : storeTimeout;
@@ -139,22 +162,22 @@ export class StoreQueue {
     }, delayMs);
     calls.begin();
     Promise.resolve(answer).then(
-      (result) => end(() => this.#succeed(call, result), result),
+      (result) => end(() => this.#succeed(call, result)),
       (error: unknown) => end(() => this.#fail(call, error)),
     );
   }
 
-  #endLate(call: StoreCall, result: unknown): void {
+  #endLate(call: StoreCall): void {
     if (call.endedLate === undefined || this.#surroundings.isClosed) return;
     this.#overdue -= 1;
-    call.endedLate(result);
+    call.endedLate();
     this.proceed();
   }
 
   #succeed(call: StoreCall, result: unknown): void {
     try {
       call.done(result);
-      this.#calls.shift();
+      this.#laneOf(call).calls.shift();
     } catch (error) {
       this.#fail(call, error);
     }
@@ -162,8 +185,8 @@ export class StoreQueue {
 
   #fail(call: StoreCall, error: unknown, isOpen = false): void {
     this.#surroundings.report(error);
-    if (this.#surroundings.isClosed) return void this.#calls.splice(0);
-    this.#calls.shift();
+    if (this.#surroundings.isClosed) return void this.#laneOf(call).calls.splice(0);
+    this.#laneOf(call).calls.shift();
     call.failed(error, isOpen);
   }
 }

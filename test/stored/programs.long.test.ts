@@ -9,6 +9,7 @@ import type { HubStore } from '../../src/hub/index.ts';
 import { SlowStore } from '../../properties/models/decisions/accounts-store.ts';
 import { postgresHubStore } from '../../src/stores/hub/postgres.ts';
 import { sqliteHubStore } from '../../src/stores/hub/sqlite.ts';
+import { storedIn } from '../src/account-host/process.ts';
 import { embedded, temporaryFolder } from '../src/embedded/embedded.ts';
 import { Network } from '../src/hub/network.ts';
 import { withPostgres } from '../src/stores/postgres/suite.ts';
@@ -49,19 +50,20 @@ async function expectHub({ snapshot, clients }: SavedHub, store?: HubStore): Pro
 
 /** Waiting, set-aside and unacknowledged messages arrive, and a room gets its goodbye. */
 async function expectAccounts(store: AccountsStore<string>): Promise<void> {
-  const { send, writtenTo, effects, errors } = await startAccounts(today, store);
-  expect(await store.load('mércutio', 0, 9)).toMatchObject([{ had: ['script'] }]);
+  const { send, stop, writtenTo, effects, errors } = await startAccounts(today, store);
+  expect(await store.loadLedger('mércutio')).toMatchObject({ open: [], had: [['script', [{}]]] });
   const users = ['romeo', 'mércutio', 'juliet'];
   for (const user of users) send(user, bound('desk'), available('desk'));
   await expect.poll(() => users.map(writtenTo)).toEqual([['waits 🌙', 'waits too'], ['set aside'], ['unacknowledged']]);
   expect(effects).toContainEqual(expect.objectContaining({ type: 'sendUnavailable', room: 'garden', user: 'juliet' }));
-  await expect.poll(() => Promise.all(users.map(async (user) => store.load(user, 0, 9)))).toEqual([[], [], []]);
-  expect(errors).toEqual([]);
+  await stop();
+  expect(await Promise.all(users.map((user) => storedIn(store, user)))).toEqual([[], [], []]);
+  expect([errors, await store.restore()]).toEqual([[], []]);
 }
 
 /** Messages arrive with their sender and time, and a room and a subscriber get their goodbyes. */
 async function expectStanzas(store: AccountsStore<StoredStanza>): Promise<void> {
-  const { logIn, routed, errors } = await startStanzaHost(today, store, ACCEPTED_AT + 3_600_000);
+  const { logIn, stop, routed, errors } = await startStanzaHost(today, store, ACCEPTED_AT + 3_600_000);
   const goodbyes = () => routed.map(({ attrs }) => `${attrs.type} from ${attrs.from} to ${attrs.to}`).sort();
   const told = [`${ROOM}/Juliet`, SUBSCRIBER];
   await expect.poll(goodbyes).toEqual(told.map((to) => `unavailable from juliet@localhost/phone to ${to}`));
@@ -74,8 +76,8 @@ async function expectStanzas(store: AccountsStore<StoredStanza>): Promise<void> 
     expect(message.attrs.from).toBe('nurse@localhost/kitchen');
     expect(Date.parse(message.getChild('delay')?.attrs.stamp ?? '')).toBe(ACCEPTED_AT);
   }
-  const stored = () => Promise.all(users.map(async (name) => store.load(`${name}@localhost`, 0, 9)));
-  await expect.poll(stored).toEqual([[], []]);
+  await stop();
+  expect(await Promise.all(users.map((name) => storedIn(store, `${name}@localhost`)))).toEqual([[], []]);
   expect(errors).toEqual([]);
 }
 

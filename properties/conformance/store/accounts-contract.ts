@@ -1,5 +1,5 @@
 /** The contract of the store of `createAccounts`, as rules that a program can run on a store of its own. @module */
-import type { AccountsStore } from '../../../machines/index.ts';
+import type { AccountsStore, LedgerChange, SequenceRange, StoredLedger } from '../../../machines/index.ts';
 import { NAMES, brokenRules } from '../chat/store-contract.ts';
 import type { HubStoreFailure, StoreRule } from '../chat/store-contract.ts';
 import type { Awaitable } from '../server/tested-server.ts';
@@ -14,31 +14,34 @@ class Trial<Message> {
     this.messageOf = messageOf;
   }
 
-  async append(texts: Iterable<string>, user = 'juliet', ignoresLimit = false): Promise<readonly boolean[]> {
-    const messages = [...texts].map((text) => ({ message: this.messageOf(text) }));
-    return this.store.append(user, messages, { ignoresLimit });
+  /** Saves a ledger in which all sequences are open. The texts have those from 1 on, and the revision is `r1`. */
+  async fill(texts: Iterable<string>, user = 'juliet'): Promise<boolean> {
+    const all = [...texts].map((text, index) => this.textOf(index + 1, text));
+    return this.change(undefined, 'r1', { texts: all }, user);
   }
 
-  async column<Name extends 'sequence' | 'message' | 'had'>(name: Name, user = 'juliet') {
-    return (await this.store.load(user, 0, 100_000)).map((row) => row[name]);
+  textOf(sequence: number, text: string) {
+    return { sequence, message: this.messageOf(text) };
   }
 
-  /** Stores five messages for each of two users in turn, and gives ranges with Juliet's second and fourth. */
-  async twoOfFive() {
-    for (const text of 'abcde') for (const user of ['juliet', 'romeo']) await this.append(text, user);
-    const sequences = await this.column('sequence');
-    return [1, 3].map((index) => ({ after: sequences[index - 1] ?? 0, upTo: sequences[index] ?? 0 }));
+  async change(previous: string | undefined, revision: string, parts: Partial<LedgerChange<Message>>, user = 'juliet') {
+    const ledger = { revision, head: HEAD, open: EVERYTHING, aside: [], had: [] };
+    return this.store.saveLedger(user, { previous, ledger, texts: [], removed: [], expiring: [], ...parts });
+  }
+
+  async read(ranges = EVERYTHING, user = 'juliet') {
+    return (await this.store.readTexts(user, ranges)).toSorted((one, other) => one.sequence - other.sequence);
   }
 
   /** A user's messages beside those that she should have. */
-  async compare(texts: Iterable<string>, user = 'juliet'): Promise<[unknown, unknown]> {
+  async compare(texts: Iterable<string>, user = 'juliet', ranges = EVERYTHING): Promise<[unknown, unknown]> {
     const expected = [...texts].map((text) => this.messageOf(text));
-    return [sorted(await this.column('message', user)), sorted(expected)];
+    return [sorted((await this.read(ranges, user)).map(({ message }) => message)), sorted(expected)];
   }
 
-  /** The names in `had` of each message. A name may stand twice. */
-  async names(user = 'juliet'): Promise<(string | null)[]> {
-    return (await this.column('had', user)).map((had) => (had ? [...new Set(had)].sort().join() : null));
+  async revision(user = 'juliet'): Promise<string> {
+    const ledger = await this.store.loadLedger(user);
+    return ledger === undefined ? 'none' : ledger.revision;
   }
 
   async records(): Promise<string[]> {
@@ -56,81 +59,74 @@ function sorted(value: unknown): unknown {
 
 const all = (...pairs: [unknown, unknown][]) =>
   [pairs.map(([actual]) => actual), pairs.map(([, expected]) => expected)] as const;
-const numbered = (count: number): string[] => Array.from({ length: count }, (_, index) => String(index));
-const EVERYTHING = [{ after: 0, upTo: Number.MAX_SAFE_INTEGER }];
+const rangesOf = (...sequences: number[]): SequenceRange[] => sequences.map((upTo) => ({ after: upTo - 1, upTo }));
+const HEAD = 2 ** 36;
+const EVERYTHING: readonly SequenceRange[] = [{ after: 0, upTo: HEAD }];
 const LONG_TEXT = `é🙂'"\\${'x'.repeat(70_000)}`;
 
 const rules: Readonly<Record<string, StoreRule<Trial<unknown>>>> = {
-  async 'a new store has no messages and no records'(trial) {
-    return all(await trial.compare([]), [await trial.records(), []]);
+  async 'a new store has no ledger, no messages and no records'(trial) {
+    return all([await trial.revision(), 'none'], await trial.compare([]), [await trial.records(), []]);
   },
-  async 'append answers true for each message that it takes'(trial) {
-    return [await trial.append('ab'), [true, true]];
+  async 'saveLedger answers true for a change that it makes'(trial) {
+    return [[await trial.fill('ab'), await trial.change('r1', 'r2', {})], [true, true]];
   },
-  async 'messages come back whole and in their order, equal ones too, and load deletes none'(trial) {
-    const texts = ['b', 'a', 'a', LONG_TEXT, ...numbered(8)];
-    await trial.append(texts.slice(0, 3));
-    await trial.append(texts.slice(3));
+  async 'a ledger comes back as it was given, also a long one'(trial) {
+    const [open, aside] = [1, 3].map((rest) => rangesOf(...Array.from({ length: 3_000 }, (_, at) => 4 * at + rest)));
+    const had = NAMES.map((name) => [name, rangesOf(3, 7)] as const);
+    const ledger = { revision: 'r.1', head: HEAD, open, aside, had } as StoredLedger;
+    await trial.change(undefined, 'r.1', { ledger });
+    return [sorted(await trial.store.loadLedger('juliet')), sorted(ledger)];
+  },
+  async 'messages come back whole, equal ones too, and readTexts deletes none'(trial) {
+    const texts = ['b', 'a', 'a', LONG_TEXT];
+    await trial.fill(texts);
     return all(await trial.compare(texts), await trial.compare(texts));
   },
-  async 'sequences are numbers that grow from 1 on'(trial) {
-    await trial.append(numbered(12));
-    const sequences = await trial.column('sequence');
-    return [sequences.filter((each, at) => !Number.isSafeInteger(each) || each <= (sequences[at - 1] ?? 0)), []];
+  async 'sequences come back as the numbers that they were'(trial) {
+    await trial.change(undefined, 'r1', { texts: [7, HEAD].map((sequence) => trial.textOf(sequence, 'a')) });
+    return [(await trial.read()).map(({ sequence }) => sequence), [7, HEAD]];
   },
-  async 'no sequence comes twice, also when all messages were deleted'(trial) {
-    await trial.append('ab');
-    const [, last = 0] = await trial.column('sequence');
-    await trial.store.delete('juliet', [{ after: 0, upTo: last }]);
-    await trial.append('c');
-    return [(await trial.column('sequence')).map((sequence) => sequence > last), [true]];
+  async 'readTexts gives exactly the ranges of one user'(trial) {
+    await trial.fill('abcde');
+    await trial.fill('vwxyz', 'romeo');
+    return all(await trial.compare('bd', 'juliet', rangesOf(2, 4, 9)), await trial.compare('', 'juliet', []));
   },
-  async 'load gives the oldest `limit` messages above `after`'(trial) {
-    await trial.append('abcde');
-    const sequences = await trial.column('sequence');
-    const page = await trial.store.load('juliet', sequences[0] ?? 0, 2);
-    return [page.map(({ sequence }) => sequence), sequences.slice(1, 3)];
-  },
-  async 'delete takes exactly the ranges of one user, and may be repeated'(trial) {
-    const ranges = await trial.twoOfFive();
-    for (const each of [[], ranges, ranges]) await trial.store.delete('juliet', each);
+  async 'saveLedger deletes exactly the removed ranges of one user'(trial) {
+    for (const user of ['juliet', 'romeo']) await trial.fill('abcde', user);
+    await trial.change('r1', 'r2', { removed: rangesOf(2, 4, 9) });
     return all(await trial.compare('ace'), await trial.compare('abcde', 'romeo'));
   },
-  async 'delete takes what is set aside too, up to the highest safe integer'(trial) {
-    await trial.store.setAside('juliet', await trial.twoOfFive(), 'bot');
-    await trial.store.delete('juliet', EVERYTHING);
-    return trial.compare([]);
+  async 'a text replaces the one with its sequence, and those that expire stay for now'(trial) {
+    await trial.fill('abc');
+    const texts = [trial.textOf(2, 'x'), trial.textOf(4, 'd')];
+    await trial.change('r1', 'r2', { texts, expiring: [{ after: 0, upTo: 2 }, ...rangesOf(4)] });
+    return trial.compare('axcd');
   },
-  async 'setAside adds a name within exactly the ranges of one user, and may be repeated'(trial) {
-    const ranges = await trial.twoOfFive();
-    for (const each of [[], ranges, ranges]) await trial.store.setAside('juliet', each, 'bot');
-    await trial.store.setAside('juliet', ranges.slice(1), 'script');
-    return all(
-      [await trial.names(), [null, 'bot', null, 'bot,script', null]],
-      [await trial.names('romeo'), Array(5).fill(null)],
-    );
+  async 'saveLedger answers false for any revision but the present one, and changes nothing'(trial) {
+    const parts = { texts: [trial.textOf(1, 'x')], removed: rangesOf(2) };
+    const answers = [await trial.change('r0', 'late', parts)];
+    await trial.fill('ab');
+    await trial.change('r1', 'r22', {});
+    for (const previous of [undefined, 'r1', 'r2']) answers.push(await trial.change(previous, 'late', parts));
+    answers.push(await trial.change('r1', 'late', { ledger: undefined, removed: EVERYTHING }));
+    return all([answers, answers.map(() => false)], [await trial.revision(), 'r22'], await trial.compare('ab'));
   },
-  async 'append keeps `had`'(trial) {
-    const had = [...NAMES, 'a,b'];
-    await trial.store.append('juliet', [{ message: trial.messageOf('a'), had }], { ignoresLimit: false });
-    return [(await trial.column('had'))[0]?.toSorted(), had.toSorted()];
-  },
-  async 'a full store refuses with false, but not with `ignoresLimit`, nor for what is set aside'(trial) {
-    const answers: boolean[] = [];
-    while (answers.length <= 10_000 && answers.every(Boolean)) {
-      const batch = await trial.append(numbered(1_000));
-      if (batch.length !== 1_000) return [batch.length, 1_000];
-      answers.push(...batch);
+  async 'of several changes for one revision, saveLedger makes one'(trial) {
+    const pairs: [unknown, unknown][] = [];
+    for (const texts of [['a', 'b', 'c'], ['d', 'e', 'f']]) {
+      const previous = (await trial.store.loadLedger('juliet'))?.revision;
+      const answers = await Promise.all(texts.map((at) => trial.change(previous, at, { texts: [trial.textOf(1, at)] })));
+      const made = texts.filter((_, index) => answers[index]);
+      pairs.push([[await trial.revision()], made], await trial.compare(made));
     }
-    const late = await trial.append('a', 'juliet', true);
-    const count = (await trial.column('sequence')).length;
-    await trial.store.setAside('juliet', EVERYTHING, 'bot');
-    return all(
-      [[...new Set(answers.map((each) => typeof each))], ['boolean']],
-      [late, [true]],
-      [count, answers.filter(Boolean).length + 1],
-      [await trial.append('b'), [true]],
-    );
+    return all(...pairs);
+  },
+  async 'a change without a ledger deletes that of one user'(trial) {
+    for (const user of ['juliet', 'romeo']) await trial.fill('ab', user);
+    const answer = await trial.change('r1', '', { ledger: undefined, removed: EVERYTHING });
+    const revisions = [await trial.revision(), await trial.revision('romeo')];
+    return all([answer, true], [revisions, ['none', 'r1']], await trial.compare(''), [await trial.fill('c'), true]);
   },
   async 'save adds, replaces and deletes the texts of one user'(trial) {
     const save = (user: string, texts: Record<string, string | undefined>) =>
@@ -148,14 +144,14 @@ const rules: Readonly<Record<string, StoreRule<Trial<unknown>>>> = {
     const records = NAMES.map((key) => ({ key, text: '1' }));
     const pairs: [unknown, unknown][] = [];
     await trial.store.save('juliet', records);
-    for (const user of NAMES) await trial.append([user], user);
+    for (const user of NAMES) await trial.fill([user], user);
     for (const user of NAMES) pairs.push(await trial.compare([user], user));
     return all(...pairs, [await trial.records(), NAMES.map((key) => `juliet: ${key} = 1`).sort()]);
   },
 };
 
-/** Checks that a store does what `createAccounts` relies on. It must take twelve messages for a user. The check can't
- *  see whether a change outlasts a crash, and finds a limit only up to 10,000.
+/** Checks that a store does what `createAccounts` relies on. The check can't see whether a change outlasts a
+ *  crash.
  *  @param makeStore gives an empty store, once for each rule
  *  @param messageOf makes one of your messages from a text, the same each time; without it, messages are strings
  *  @returns the rules that it breaks; none if it is right

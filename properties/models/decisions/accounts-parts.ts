@@ -1,29 +1,31 @@
-/** The parts that come with `createAccounts`: its stores against the store of the account's checks, and stream
+/** The parts that come with `createAccounts`: its stores against a model, and stream
  *  management against a client that counts. Spec: XEP-0198 §4, §5, DESIGN D10, D20. @module */
 import { DatabaseSync } from 'node:sqlite';
 import type { AccountsStore } from '../../../machines/index.ts';
-import { stepStore } from '../../checker/account/store.ts';
-import type { Store } from '../../checker/account/store.ts';
 import type { ModelRun } from '../run.ts';
+import { changed } from './accounts-store.ts';
+import type { StoredUser } from './accounts-store.ts';
 import { decision } from './decision.ts';
 
-/** Plays one history on empty stores, whose sequences begin at 1. */
+/** Plays one history on empty stores. */
 export async function judgeStores(run: ModelRun, stores: readonly AccountsStore<string>[]): Promise<void> {
-  const viewOf = (rows: Store<string>['rows']) =>
-    rows.map(({ sequence, message, had }) => [sequence, message, had && [...new Set(had)].sort()]);
-  let model: Store<string> = { rows: [], lastSequence: 0 };
+  let [model, count]: [StoredUser, number] = [{ rows: [] }, 0];
   for (const store of stores) await store.restore();
   for (const random of run.steps(30)) {
-    const type = random.pick(['store', 'store', 'delete', 'setAside'] as const);
-    const [after, resource] = [random.below(model.lastSequence + 1), random.pick(['bot', 'script'])];
-    const ranges = [after, after + 2].map((each) => ({ after: each, upTo: each + 1 }));
-    const row = { message: `m${model.lastSequence}`, ...(random.chance(0.3) && { had: [resource] }) };
-    run.say(`${type} ${JSON.stringify(type === 'store' ? row : { ranges, resource })}`);
-    [model] = stepStore(model, { type, request: 0, ranges, resource, ...row });
+    const [revision, at] = [`r${(count += 1)}`, random.below(8)];
+    const previous = random.chance(0.8) ? model.ledger?.revision : [undefined, 'r1', 'r2'][random.below(3)];
+    const [own, other] = [[{ after: at, upTo: at + 1 }], [at + 1, at + 4].map((after) => ({ after, upTo: after + 2 }))];
+    const ledger = { revision, head: 20, open: own, aside: other, had: [['bot', other] as const] };
+    const texts = random.chance(0.7) ? [{ sequence: at + 1, message: `m${count}` }] : [];
+    const change = { previous, ledger, texts, removed: random.chance(0.3) ? other : [], expiring: own };
+    run.say(`saveLedger ${JSON.stringify(change)}`);
+    const next = changed(model, change);
+    model = next ?? model;
     for (const store of stores) {
-      if (type === 'store') await store.append('juliet', [row]);
-      else await store[type]('juliet', ranges, resource);
-      run.expect('stored are', viewOf(await store.load('juliet', 0, 100)), viewOf(model.rows));
+      run.expect('the answer is', await store.saveLedger('juliet', change), next !== undefined);
+      run.expect('the ledger is', await store.loadLedger('juliet'), model.ledger);
+      const rows = await store.readTexts('juliet', [{ after: 0, upTo: 20 }]);
+      run.expect('stored are', rows.toSorted((one, another) => one.sequence - another.sequence), model.rows);
     }
   }
 }
@@ -31,7 +33,7 @@ export async function judgeStores(run: ModelRun, stores: readonly AccountsStore<
 export const accountsStoresAgree = decision({
   number: 'T15',
   name: 'the stores of embedded accounts keep what they are given',
-  statement: 'After any calls, each store of `createAccounts` has the messages of the model, with their marks.',
+  statement: 'After any calls, each store of `createAccounts` has the ledger and the messages of the model.',
   spec: ['DESIGN D10', 'DESIGN D20'],
   histories: 20,
   exports: ['memoryAccountsStore', 'sqliteAccountsStore'],

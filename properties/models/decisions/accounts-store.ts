@@ -1,26 +1,40 @@
 /** A store for `createAccounts` in memory, whose calls wait until they are answered. @module */
-import type { AccountsRecord, AccountsStore } from '../../../machines/index.ts';
-import { stepStore } from '../../checker/account/store.ts';
-import type { Store, StoreRequest } from '../../checker/account/store.ts';
+import { includes } from '../../../machines/inbox/ranges.ts';
+import type { Ranges } from '../../../machines/inbox/ranges.ts';
+import type { AccountStoredMessage, AccountsRecord, AccountsStore } from '../../../machines/index.ts';
+import type { LedgerChange, StoredLedger } from '../../../machines/index.ts';
 
-/** `in doubt`: the store does the work, and reports a failure. `hangs`: it does nothing, and never answers. */
-export type Outcome = 'done' | 'failed' | 'in doubt' | 'hangs';
+/** `in doubt`: the store does the work, and reports a failure. `hangs`: it does nothing, and never answers. `late`: it
+ *  does the work only at {@link SlowStore.endLate}. */
+export type Outcome = 'done' | 'failed' | 'in doubt' | 'hangs' | 'late';
 
-type Ranges = Parameters<AccountsStore<string>['delete']>[1];
+/** What a store has of one user. */
+export interface StoredUser {
+  readonly ledger?: StoredLedger | undefined;
+  readonly rows: readonly AccountStoredMessage<string>[];
+}
+
+/** @returns undefined if the store refuses the change */
+export function changed(user: StoredUser, change: LedgerChange<string>): StoredUser | undefined {
+  const { previous, ledger, texts, removed } = change;
+  if (user.ledger?.revision !== previous) return undefined;
+  const isKept = ({ sequence }: AccountStoredMessage): boolean =>
+    !includes(removed, sequence) && !texts.some((text) => text.sequence === sequence);
+  return { ledger, rows: [...user.rows.filter(isKept), ...texts].sort((one, other) => one.sequence - other.sequence) };
+}
 
 export class SlowStore implements AccountsStore<string> {
   readonly records = new Map<string, AccountsRecord>();
-  /** Each text that `save` has kept. */
+  /** Each message that `saveLedger` has kept. */
   readonly texts: string[] = [];
   readonly calls: ((outcome: Outcome) => void)[] = [];
-  /** The user for whom it takes no more messages. */
-  fullFor: string | undefined;
   /** Each write that has this text fails. */
   rejected: string | undefined;
-  readonly #stores = new Map<string, Store<string>>();
+  readonly #users = new Map<string, StoredUser>();
+  readonly #late: (() => void)[] = [];
 
-  rowsOf(user: string): Store<string>['rows'] {
-    return this.#stores.get(user)?.rows ?? [];
+  rowsOf(user: string): StoredUser['rows'] {
+    return this.#users.get(user)?.rows ?? [];
   }
 
   /** Ends a call that waits, and lets its caller go on. */
@@ -33,58 +47,58 @@ export class SlowStore implements AccountsStore<string> {
     while (this.calls.length > 0) await this.answer();
   }
 
-  append: AccountsStore<string>['append'] = (user, messages, options) =>
-    this.#write(messages, () =>
-      messages.map(
-        ({ message, had }) =>
-          (had !== undefined || user !== this.fullFor || options?.ignoresLimit === true)
-          && this.#step(user, { type: 'store', request: 0, message, ...(had && { had }) }),
-      ),
-    );
-
-  load(user: string, after: number, limit: number) {
-    const isLater = ({ sequence }: { readonly sequence: number }): boolean => sequence > after;
-    return this.#later(() => this.rowsOf(user).filter(isLater).slice(0, limit), {
-      error: '`load`: the store has failed',
-    });
+  /** Carries out the late changes of ledgers, whose callers never hear of that. */
+  endLate(): void {
+    for (const work of this.#late.splice(0)) work();
   }
 
-  delete(user: string, ranges: Ranges) {
-    return this.#later(() => this.#step(user, { type: 'delete', request: 0, ranges }));
+  loadLedger(user: string) {
+    return this.#later(() => this.#users.get(user)?.ledger, { error: '`loadLedger`: the store has failed' });
   }
 
-  setAside(user: string, ranges: Ranges, resource: string) {
-    return this.#later(() => this.#step(user, { type: 'setAside', request: 0, ranges, resource }));
+  readTexts(user: string, ranges: Ranges) {
+    const read = () => this.rowsOf(user).filter(({ sequence }) => includes(ranges, sequence));
+    return this.#later(read, { error: '`readTexts`: the store has failed' });
   }
 
-  save: AccountsStore<string>['save'] = (user, records) =>
-    this.#write(records, () => {
+  saveLedger(user: string, change: LedgerChange<string>) {
+    const work = (): boolean => {
+      const next = changed(this.#users.get(user) ?? { rows: [] }, change);
+      if (next === undefined) return false;
+      this.#users.set(user, next);
+      this.texts.push(...change.texts.map(({ message }) => message));
+      return true;
+    };
+    return this.#later(work, { isRejected: this.#isRejected(change), mayBeLate: true });
+  }
+
+  save: AccountsStore<string>['save'] = (user, records) => {
+    const work = (): void => {
       for (const { key, text } of records) {
         if (text === undefined) this.records.delete(`${user} ${key}`);
         else this.records.set(`${user} ${key}`, { user, key, text });
-        if (text !== undefined) this.texts.push(text);
       }
-    });
+    };
+    return this.#later(work, { isRejected: this.#isRejected(records) });
+  };
 
   restore(): Iterable<AccountsRecord> {
     return [...this.records.values()].reverse();
   }
 
-  #step(user: string, request: StoreRequest<string>): true {
-    this.#stores.set(user, stepStore(this.#stores.get(user) ?? { rows: [], lastSequence: 0 }, request)[0]);
-    return true;
+  #isRejected(data: unknown): boolean {
+    return this.rejected !== undefined && JSON.stringify(data).includes(this.rejected);
   }
 
-  #write<Result>(data: unknown, work: () => Result): Promise<Result> {
-    const isRejected = this.rejected !== undefined && JSON.stringify(data).includes(this.rejected);
-    return this.#later(work, { isRejected });
-  }
-
-  #later<Result>(work: () => Result, { isRejected = false, error = 'the store has failed' } = {}): Promise<Result> {
+  #later<Result>(
+    work: () => Result,
+    { isRejected = false, mayBeLate = false, error = 'the store has failed' },
+  ): Promise<Result> {
     return new Promise((resolve, reject) =>
       this.calls.push((given) => {
         const outcome = isRejected ? 'failed' : given;
-        if (outcome === 'hangs') return;
+        if (outcome === 'late' && mayBeLate) this.#late.push(work);
+        if (outcome === 'hangs' || outcome === 'late') return;
         if (outcome === 'done') return resolve(work());
         if (outcome === 'in doubt') work();
         reject(new Error(error));

@@ -1,11 +1,11 @@
 /** A user of the stanza host. Her sessions run on the whole server's table, in which presence goes to any address and a
  *  room is known by its join. A socket that tells what it has not sent stands in for acknowledgements. Spec: RFC 6121
  *  §4.6, XEP-0045 §7, DESIGN D7, D18. Not here: the stanzas of her effects (effects.ts). @module */
-import { noteSocket as noteSession } from '../../../machines/account/advance.ts';
+import { noteSocket } from '../../../machines/account/advance.ts';
 import type { AccountEffect, AccountEvent } from '../../../machines/account/api.ts';
 import type { Performer } from '../../../machines/account/lifecycle.ts';
-import type { MessageCopy, MessageEntry, SessionRecord } from '../../../machines/account/records.ts';
-import type { Removal } from '../../../machines/messages/host.ts';
+import type { MessageEntry, SessionRecord } from '../../../machines/account/records.ts';
+import type { Copy } from '../../../machines/inbox/state.ts';
 import { followAnswer, forgetParted, isOwedGoodbye, isWithdrawn } from '../../../machines/resource/addresses.ts';
 import { noteVisited, partFromRoom } from '../../../machines/resource/addresses.ts';
 import type { AddressHost, AddressingResource } from '../../../machines/resource/addresses.ts';
@@ -20,10 +20,16 @@ import { User } from '../user.ts';
 import type { Shared } from '../user.ts';
 import { addressOf } from './address.ts';
 import type { StanzaHostLimits, StanzaHostOptions, StoredStanza } from './api.ts';
+import { ConfirmedTexts } from './confirmed.ts';
 import { showStep } from './inspection.ts';
 import type { Sessions } from './session.ts';
 
-export type AddressedSession = SessionRecord & AddressingResource & { hasCarbons?: boolean };
+export type AddressedSession = SessionRecord & AddressingResource & { confirmed?: ConfirmedTexts | undefined };
+
+export const sessionOf = ({ reader }: Copy): AddressedSession => reader.session as AddressedSession;
+
+export const storedOf = ({ message }: { readonly message: unknown }): StoredStanza =>
+  (message as { readonly message: StoredStanza }).message;
 
 /** One goodbye by broadcast, which the goodbyes by name in the same step must not repeat. */
 export interface Farewell {
@@ -134,21 +140,21 @@ export class StanzaAccount extends User {
     super.restore({ ...seen, room: nick ? `${room}/${nick}` : room, nick: undefined });
   }
 
-  override step(event: AccountEvent | SocketEvent): readonly AccountEffect[] | undefined {
+  override step(event: Parameters<User['step']>[0] | SocketEvent): readonly AccountEffect[] | undefined {
     const { account } = this;
     // A visit is kept for a time after its end.
     account.at = Math.max(account.at, this.host.clock.now());
     if (event.type !== 'socket.sent') return super.step(event);
     const session = this.#sessionOf(event.session);
     if (session?.isReachable !== true) return undefined;
-    const end = session.queue.findIndex(({ number }) => number > event.upTo);
-    for (const each of session.queue.splice(0, end === -1 ? Infinity : end)) {
-      if ('copy' in each) each.copy.receipt?.(true);
-      else if ('removal' in each) noteSession(this, session, { type: 'page.settled', ...each, isReceived: true });
-    }
-    if (session.isCongested && !this.#isWindowFull(session)) noteSession(this, session, { type: 'socket.drained' });
-    settleAccount(this, account);
-    return this.finish();
+    const end = session.sent.findIndex(({ number }) => number > event.upTo);
+    const sent = session.sent.splice(0, end === -1 ? Infinity : end);
+    const act = (): void => {
+      // A deaf login has its copies queued again.
+      for (const { copy } of sent) if (copy.stage === 'sent') this.receive(copy, 'copy.confirmed');
+      if (session.isCongested && !this.#isWindowFull(session)) noteSocket(this, session, { type: 'socket.drained' });
+    };
+    return super.step({ type: 'log.changed', act });
   }
 
   protected override finish(): readonly AccountEffect[] {
@@ -166,49 +172,40 @@ export class StanzaAccount extends User {
     return !acknowledges && this.host.sessions.get(this.name, id)?.connection?.reportsUnsent === true;
   }
 
-  #isWindowFull({ queue }: SessionRecord): boolean {
-    return queue.length >= this.account.settings.window;
+  #isWindowFull({ sent }: SessionRecord): boolean {
+    return sent.length >= this.account.settings.window;
   }
 
-  override write(session: SessionRecord, copy: MessageCopy): void {
-    if (session.isDraining || !this.#awaitsSocket(session)) return super.write(session, copy);
-    super.write(session, { ...copy, receipt: undefined });
-    session.queue.push({ number: session.written, copy });
+  protected override awaitsReceipt(session: SessionRecord): boolean {
+    return super.awaitsReceipt(session) || this.#awaitsSocket(session);
+  }
+
+  override writeCopy(copy: Copy): void {
+    const session = sessionOf(copy);
+    if (copy.repeats > 0) session.sent = session.sent.filter((each) => each.copy !== copy);
+    super.writeCopy(copy);
+    if (!this.#awaitsSocket(session)) return;
     this.#unsent.add(session);
-    if (this.#isWindowFull(session)) noteSession(this, session, { type: 'socket.congested' });
+    if (this.#isWindowFull(session)) noteSocket(this, session, { type: 'socket.congested' });
   }
 
-  override awaitReceipt(session: SessionRecord, removal: Removal): void {
-    if (session.isDraining || !this.#awaitsSocket(session)) return super.awaitReceipt(session, removal);
-    session.queue.push({ number: session.written, removal });
-    this.#unsent.add(session);
-  }
-
-  override createCopies(entry: MessageEntry, chosen: readonly SessionRecord[]): readonly MessageCopy[] {
-    if (this.host.options.onFate !== undefined)
-      this.push({ type: 'reportRouted', message: entry.message, sessions: chosen.map(({ id }) => id) });
-    return super.createCopies(entry, chosen);
-  }
-
-  override left(entry: MessageEntry): void {
-    const { state, message } = entry;
-    // The effects `return` and `drop` tell of the others.
-    if (this.host.options.onFate !== undefined && !state.hasTag('returned'))
-      this.push({ type: 'reportSettled', message, fate: state.hasTag('stored') ? 'stored' : 'delivered' });
-    super.left(entry);
+  protected override receive(copy: Copy, type: 'copy.acknowledged' | 'copy.confirmed'): void {
+    const [session, { entry, reader, position }] = [sessionOf(copy), copy];
+    super.receive(copy, type);
+    if (type === 'copy.acknowledged' || !reader.inbox.needs.hasHad(session.resourcepart, position)) return;
+    const { length } = storedOf(entry as MessageEntry).xml;
+    (session.confirmed ??= new ConfirmedTexts(reader)).add(entry, this.host.clock.now(), length);
   }
 
   override createPerformer(session: AddressedSession, event: LifecycleEvent | undefined): Performer {
-    const { observer } = this.host.sessions.get(this.name, session.id) ?? {};
-    if (observer !== undefined && event !== undefined) showStep(observer, session, event);
+    const own = this.host.sessions.get(this.name, session.id);
+    if (own?.observer !== undefined && event !== undefined) showStep(own.observer, session, event);
     const performer = super.createPerformer(session, undefined);
     let farewell: Farewell | undefined;
     return {
       releaseQueue: performer.releaseQueue,
       perform: (effect, cause) => {
         if (effect.type === 'broadcastUnavailable') farewell = { withdrawn: withdrawnOf(session), told: new Set() };
-        // What the socket has not sent by now may never arrive.
-        if (effect.type === 'closeRoute' && !session.acknowledges) performer.releaseQueue();
         const to = effect.type === 'routePresence' || effect.type === 'sendUnavailable' ? effect.room : undefined;
         const peer = to === undefined ? undefined : addressOf(to);
         if (peer !== undefined) noteVisited(session, peer);
@@ -220,6 +217,8 @@ export class StanzaAccount extends User {
         partFromRoom(session, room, { at: this.host.clock.now(), isKnown: !('isInDoubt' in cause) });
       },
       moved: (sent, before) => {
+        // What a dead line has taken is older than what its session gives back, so it is opened first.
+        if (own?.isSilent === true && session.isDraining && !session.acknowledges) session.confirmed?.reopen();
         if (sent.to === 'directed') this.#followDirected(session, sent.room ?? '');
         if (sent.to === 'directed' ? this.#outlivesProcess(sent.room ?? '') : sent.to !== 'visit')
           performer.moved?.(sent, before);

@@ -1,5 +1,5 @@
 /** The carbons of one user. Spec: XEP-0280 §6 to §8. Not here: which messages have any (machines/stanzas/carbons.ts),
- *  how they are written (account.ts). @module */
+ *  how they are written (featured-account.ts). @module */
 import { CARBONS, copyKeyOf, hasCarbons } from '../../../machines/stanzas/carbons.ts';
 import type { CarbonKind } from '../../../machines/stanzas/carbons.ts';
 import { messageTypeOf } from '../../../machines/stanzas/content.ts';
@@ -15,28 +15,6 @@ export interface Carbon {
 }
 
 export const isCarbon = (held: unknown): held is Carbon => (held as Partial<Carbon>).isCarbon === true;
-
-/** The most characters of the keys of one {@link RecentKeys}. */
-const MOST_LENGTH = 65_536;
-
-/** A set that forgets its oldest keys. */
-export class RecentKeys {
-  readonly #keys = new Set<string>();
-  #length = 0;
-
-  has(key: string): boolean {
-    return this.#keys.has(key);
-  }
-
-  add(key: string): void {
-    if (!this.has(key)) this.#length += key.length;
-    for (const oldest of this.#keys.add(key)) {
-      if (this.#length <= MOST_LENGTH) return;
-      this.#keys.delete(oldest);
-      this.#length -= oldest.length;
-    }
-  }
-}
 
 export class Carbons {
   readonly #user: string;

@@ -27,6 +27,8 @@ export interface ConnectionUser {
   /** Whether it has yet to acknowledge a message. */
   readonly isBehind: boolean;
   ask(): void;
+  /** The host is about to destroy the socket, which may report its end at once. */
+  noteGivenUp(): void;
   /** The host has destroyed the socket. */
   lost(): void;
 }
@@ -99,6 +101,7 @@ export class Connection {
   }
 
   destroy(): void {
+    this.#user.noteGivenUp();
     this.#host.guarded(() => this.#socket.destroy());
     this.#user.lost();
   }

@@ -1,172 +1,202 @@
-/** A user of the stanza host with the features that depend on delivery: carbons, deferred chat states, and the waking
- *  of devices. They use the ports of the rules in machines/, as the whole server's do. Spec: XEP-0280 §6, XEP-0352 §5,
- *  XEP-0357 §7. Not here: her sessions and sockets (account.ts). @module */
-import type { AccountEffect, AccountEvent } from '../../../machines/account/api.ts';
-import type { Performer } from '../../../machines/account/lifecycle.ts';
-import type { MessageCopy, MessageEntry, SessionRecord, WrittenMessage } from '../../../machines/account/records.ts';
-import type { Parcel } from '../../../machines/messages/entry.ts';
-import type { EarlyMessage, Session } from '../../../machines/messages/host.ts';
-import type { StoredMessage } from '../../../machines/messages/offline/cursor.ts';
-import type { LifecycleEvent } from '../../../machines/resource/rules.ts';
+/** A user of the stanza host with the features that depend on delivery: carbons, deferred chat states, the waking of
+ *  devices, and the fates of messages. They use the ports of the log, as the whole server's do. Spec: XEP-0280 §6,
+ *  XEP-0352 §5, XEP-0357 §7. Not here: her sessions and sockets (account.ts). @module */
+import type { AccountEffect } from '../../../machines/account/api.ts';
+import type { LogEvent } from '../../../machines/account/log.ts';
+import { MessageEntry } from '../../../machines/account/records.ts';
+import type { SessionRecord } from '../../../machines/account/records.ts';
+import { isRecipient } from '../../../machines/inbox/choice.ts';
+import type { Copy, Reader } from '../../../machines/inbox/state.ts';
 import type { XmlElement } from '../../../machines/stanzas/element.ts';
-import { whetherToBare, whetherToFull } from '../../../machines/whether.ts';
 import { withDelay } from '../stream-xml.ts';
-import { StanzaAccount } from './account.ts';
-import type { AddressedSession, SocketEvent } from './account.ts';
+import { StanzaAccount, sessionOf, storedOf } from './account.ts';
 import { bareOf } from './address.ts';
-import type { StoredStanza } from './api.ts';
-import { Carbons, RecentKeys, isCarbon } from './carbons.ts';
+import { Carbons, isCarbon } from './carbons.ts';
 import type { Carbon } from './carbons.ts';
 import { Unattended, noticeOf, wakeOthers } from './wakes.ts';
 import type { Notice, Wake } from './wakes.ts';
 
-/** A stanza for a session, from outside any step of the account. */
-type DueEvent = { readonly type: 'stanza.due'; readonly to: SessionRecord; readonly parcel: Written };
+/** An entry with what the features know of it. */
+interface Featured extends MessageEntry {
+  /** Present once it was asked for; false if the message has no carbons. */
+  carbonFor?: ((resource: string) => Carbon) | false;
+  /** Absent until the embedder has heard of it. She hears nothing when a stored message goes out. */
+  fate?: 'routed' | 'ended';
+  notice?: Notice | undefined;
+}
 
-/** A copy of a message in this inbox, or the carbon of one that is not. */
-type Written = Parcel & Partial<MessageCopy>;
-
-const parcelOf = (message: Carbon): Written => ({ message, receipt: undefined });
-
-const isCopy = (parcel: Written): parcel is MessageCopy => parcel.entry !== undefined;
-
-const storedOf = ({ message }: { readonly message: unknown }): StoredStanza =>
-  (message as { readonly message: StoredStanza }).message;
-
-const keyOf = ({ xml, acceptedAt }: StoredStanza): string => `${acceptedAt} ${xml}`;
+/** The carbon of a sent message is for one session, and is never stored. */
+const SENT_CARBON = { isStorable: false, isForTheMoment: true, routingType: 'chat' } as const;
 
 export class FeaturedAccount extends StanzaAccount {
   #carbons: Carbons | undefined;
-  /** By session, the stored messages of which it has had a carbon while it took no messages. */
-  #copied: WeakMap<SessionRecord, RecentKeys> | undefined;
-  #notices: WeakMap<MessageEntry, Notice | undefined> | undefined;
   #unattended: Map<SessionRecord, Unattended> | undefined;
+  /** The message that the step at hand has accepted, if the user has a session. */
+  #accepted: Featured | undefined;
+  /** What is written in place of the message at hand. */
+  #carbon: Carbon | undefined;
 
   /** Gives the user's other clients carbons of what a session has sent.
    *  @param peer the bare JID of the recipient */
   copySent(sender: string, message: XmlElement, peer: string): void {
-    const sessions = this.#withCarbons((session) => session.id !== sender);
+    const sessions = this.#withCarbons().filter(({ id }) => id !== sender);
     const carbonFor = sessions.length > 0 && this.#carbonsOf('sent', message, peer);
-    if (carbonFor) for (const session of sessions) this.#send(session, parcelOf(carbonFor(session.resourcepart)));
+    if (!carbonFor) return;
+    this.change(() => {
+      for (const { reader, resourcepart } of sessions.filter(({ isDraining }) => !isDraining)) {
+        const entry = Object.assign(new MessageEntry(carbonFor(resourcepart), SENT_CARBON, []), { fate: 'ended' });
+        this.note({ type: 'stanza.accepted', entry, reader: reader as Reader });
+      }
+    });
   }
 
   /** Writes a chat state that has waited. */
-  writeDeferred(copy: MessageCopy): void {
-    this.#send(copy.session, copy);
+  writeDeferred(copy: Copy): void {
+    this.change(() => this.#writeIfSent(copy));
   }
 
-  #send(to: SessionRecord, parcel: Written): void {
-    const event: DueEvent = { type: 'stanza.due', to, parcel };
-    this.shared.events.run(this, event, () => this.advance(event as never));
+  #writeIfSent(copy: Copy): void {
+    if (copy.stage === 'sent' && !sessionOf(copy).isDraining) super.writeCopy(copy);
   }
 
-  override step(event: AccountEvent | SocketEvent | DueEvent): readonly AccountEffect[] | undefined {
-    if (event.type !== 'stanza.due') return super.step(event);
-    noteSession(this, event.to, event);
-    settleAccount(this, this.account);
-    return this.finish();
-  }
-
-  #withCarbons(isWanted: (session: SessionRecord) => boolean): SessionRecord[] {
-    const sessions: AddressedSession[] = [...this.account.resources.values()];
-    return sessions.filter((each) => each.hasCarbons === true && !each.isDraining && !each.isEnding && isWanted(each));
+  #withCarbons(): SessionRecord[] {
+    return [...this.account.resources.values()].filter((each) => each.hasCarbons && !each.isDraining && !each.isEnding);
   }
 
   #carbonsOf(kind: 'sent' | 'received', message: XmlElement, peer: string): ReturnType<Carbons['of']> {
     return (this.#carbons ??= new Carbons(this.name)).of(kind, message, peer, this.host.clock.now());
   }
 
-  /** The carbons of a message in this inbox. The session that has written it needs none. */
-  #receivedCarbons(entry: MessageEntry, isWanted: (session: SessionRecord) => boolean): [SessionRecord, Carbon][] {
-    const others = this.#withCarbons(isWanted);
-    if (others.length === 0) return [];
+  /** Tells the log whether a message has carbons. Only a user with carbons needs her messages parsed for that. */
+  #prepareCarbons(entry: Featured, isStored: boolean): void {
+    if (entry.carbonFor !== undefined || isCarbon(entry.message) || this.#withCarbons().length === 0) return;
     const [{ xml, acceptedAt }, { options, domain }] = [storedOf(entry), this.host];
-    const message = options.parse(entry.isDelayed ? withDelay(xml, domain, acceptedAt) : xml);
+    const message = options.parse(isStored ? withDelay(xml, domain, acceptedAt) : xml);
     const { from = domain } = message.attrs;
-    const sessions = others.filter(({ resourcepart }) => from !== `${this.name}/${resourcepart}`);
-    const carbonFor = sessions.length > 0 && this.#carbonsOf('received', message, bareOf(from));
-    return carbonFor ? sessions.map((session) => [session, carbonFor(session.resourcepart)]) : [];
+    entry.carbonFor = this.#carbonsOf('received', message, bareOf(from)) ?? false;
+    Object.assign(entry.traits, { hasCarbons: entry.carbonFor !== false });
+    // The log knows a session by its id, and gives it no carbon of its own message.
+    const sender = this.host.sessions.of(this.name).find(({ jid }) => jid === from);
+    if (sender !== undefined) Object.assign(entry, { senders: [sender.id] });
   }
 
-  override createCarbons(entry: MessageEntry, chosen: readonly SessionRecord[]): readonly MessageCopy[] {
-    if (this.account.resources.size === chosen.length) return [];
-    const carbons = this.#receivedCarbons(entry, (session) => !chosen.includes(session));
-    return carbons.map(([session, message]) => Object.assign(this.createCopy(entry, session, false), { message }));
+  /** A session has enabled carbons, and so gets the messages in memory whatever its rank. */
+  noteCarbonsEnabled(): void {
+    this.change(() => {
+      for (const entry of this.account.log.entries.values()) this.#prepareCarbons(entry as Featured, false);
+    });
   }
 
-  override createCopies(
-    entry: MessageEntry,
-    chosen: readonly SessionRecord[],
-    recipients: readonly Session[] = chosen,
-    isForAnySession = false,
-  ): readonly MessageCopy[] {
-    this.#noteReached(entry, recipients as readonly SessionRecord[], isForAnySession);
-    return super.createCopies(entry, chosen);
+  protected override isCopiedTo(session: SessionRecord, entry: Featured): boolean {
+    this.#accepted = entry;
+    this.#prepareCarbons(entry, false);
+    return session.hasCarbons && entry.traits.hasCarbons && !session.isEnding && entry.senders[0] !== session.id;
   }
 
-  override createDelayedCopies(entry: MessageEntry, chosen: readonly SessionRecord[]): readonly MessageCopy[] {
-    const notice = this.#notices?.get(entry);
-    if (notice !== undefined) for (const session of chosen) this.#unattendedOf(session).add(notice);
-    return super.createDelayedCopies(entry, chosen);
+  override note(event: LogEvent): void {
+    for (const entry of (event.type === 'read.answered' && event.found) || [])
+      this.#prepareCarbons(Object.assign(entry as Featured, { fate: 'ended' }), true);
+    super.note(event);
   }
 
-  override createCopy(entry: MessageEntry, session: SessionRecord, isDelayed: boolean, mark?: number): MessageCopy {
-    const copy = super.createCopy(entry, session, isDelayed, mark);
-    if (this.host.options.onWake === undefined) return copy;
-    const { receipt } = copy;
-    copy.receipt = (isReceived) => (this.#noteSettled(copy, isReceived), receipt?.(isReceived));
-    return copy;
+  override writeCopy(copy: Copy): void {
+    const [session, entry] = [sessionOf(copy), copy.entry as Featured];
+    this.#announce(entry);
+    if (copy.reason === 'earlier') this.#noteTaken(entry, session);
+    const carbon = entry.carbonFor && !isRecipient(copy) ? entry.carbonFor(session.resourcepart) : undefined;
+    if (this.#defer(copy, storedOf(carbon ? { message: carbon } : entry).xml)) return;
+    this.#carbon = carbon;
+    super.writeCopy(copy);
   }
 
-  override conclude(session: SessionRecord, upTo: number, isReceived: boolean): void {
-    if (this.#unattended?.has(session) === true)
-      for (const each of session.queue)
-        if (each.number <= upTo && 'copy' in each) this.#noteSettled(each.copy, isReceived);
-    super.conclude(session, upTo, isReceived);
+  protected override writeNumbered(session: SessionRecord, message: unknown, isDelayed: boolean): number {
+    const carbon = this.#carbon;
+    this.#carbon = undefined;
+    return super.writeNumbered(session, carbon ?? message, isDelayed && carbon === undefined);
   }
 
-  #noteSettled({ entry, session }: MessageCopy, isReceived: boolean): void {
+  /** Keeps a chat state for an inactive client, or else writes what its sender has said before.
+   *  @returns whether it is kept */
+  #defer(copy: Copy, xml: string): boolean {
+    const session = sessionOf(copy);
+    const { deferred, jid = '' } = this.host.sessions.get(this.name, session.id) ?? {};
+    if (deferred === undefined) return false;
+    const message = this.host.options.parse(xml);
+    const receipt = (): void => void (copy.stage === 'sent' && this.receive(copy, 'copy.acknowledged'));
+    if (deferred.defer({ xml, copy, receipt }, message, jid)) return true;
+    for (const each of deferred.take(message.attrs['from'] ?? ''))
+      if (each.copy === undefined) this.push({ type: 'writePresence', session: session.id, xml: each.xml });
+      else this.#writeIfSent(each.copy);
+    return false;
+  }
+
+  /** Tells of a new message that has sessions. One without is told of when the store has it, or a session comes. */
+  #announce(entry: Featured): void {
+    const chosen = entry.fate === undefined ? entry.copies.filter(({ reason }) => reason !== 'copied') : [];
+    if (chosen.length === 0) return;
+    entry.fate = 'routed';
+    this.#reportRouted(entry, chosen.filter(({ reason }) => reason !== 'earlier').map(sessionOf));
+    this.#noteReached(entry, entry.copies.map(sessionOf), chosen[0]?.reason !== 'named');
+  }
+
+  /** A session takes a message that it was not chosen for at first. */
+  #noteTaken(entry: Featured, session: SessionRecord): void {
+    if (entry.fate === 'routed') this.#reportRouted(entry, [session]);
+    if (entry.notice !== undefined) this.#unattendedOf(session).add(entry.notice);
+  }
+
+  #reportRouted({ message }: Featured, sessions: readonly SessionRecord[]): void {
+    if (this.host.options.onFate !== undefined && sessions.length > 0)
+      this.push({ type: 'reportRouted', message, sessions: sessions.map(({ id }) => id) });
+  }
+
+  #end(entry: Featured, fate: 'delivered' | 'stored'): void {
+    if (entry.fate === 'ended') return;
+    entry.fate = 'ended';
+    if (this.host.options.onFate !== undefined) this.push({ type: 'reportSettled', message: entry.message, fate });
+    if (fate === 'stored') this.#noteReached(entry, [], true);
+  }
+
+  /** The effects `return` and `drop` tell of this fate. */
+  override returnToSender(entry: Featured): void {
+    entry.fate = 'ended';
+    super.returnToSender(entry);
+  }
+
+  override dropUnstorable(message: unknown): void {
+    if (!isCarbon(message)) super.dropUnstorable(message);
+  }
+
+  protected override receive(copy: Copy, type: 'copy.acknowledged' | 'copy.confirmed'): void {
+    const entry = copy.entry as Featured;
+    if (entry.notice !== undefined) this.#unattended?.get(sessionOf(copy))?.remove(entry.notice, true);
+    if (!copy.isSpare) this.#end(entry, 'delivered');
+    super.receive(copy, type);
+  }
+
+  protected override secured(entry: Featured): void {
+    const isWaiting = this.account.log.needs.isOpen(entry.position);
+    if (isWaiting && entry.fate === undefined && !this.isLeaving) this.#end(entry, 'stored');
+    super.secured(entry);
+  }
+
+  protected override left(entry: Featured): void {
+    super.left(entry);
     // What a session leaves at its end wakes its device.
-    const notice = isReceived || !session.isDraining ? this.#notices?.get(entry) : undefined;
-    if (notice !== undefined) this.#unattended?.get(session)?.remove(notice, isReceived);
+    for (const [{ isDraining }, unattended] of this.#unattended ?? [])
+      if (entry.notice !== undefined && !isDraining) unattended.remove(entry.notice, false);
+    if (this.account.log.needs.isOpen(entry.position)) this.#end(entry, 'stored');
   }
 
-  /** A message that waits for a session wakes its device, or that would never come for it. */
-  override onHeld(entry: MessageEntry): undefined {
-    if (this.host.options.onWake === undefined) return;
-    const [{ resources }, { resourcepart, traits }] = [this.account, entry];
-    const [type, sessions] = [traits.routingType, [...resources.values()]];
-    const reach =
-      resourcepart === undefined
-        ? whetherToBare(type, sessions)
-        : whetherToFull(type, resources.get(resourcepart), sessions);
-    if (reach.reach !== 'route' && reach.reach !== 'eligible') return;
-    const chosen = chosenFor(entry, reach) as readonly SessionRecord[];
-    this.#noteReached(
-      entry,
-      chosen,
-      reach.reach === 'eligible',
-      ({ isHeldBack, isDetached }) => isHeldBack || isDetached,
-    );
-  }
-
-  /** @param recipients the sessions that get the message or its carbon; none if it is stored
-   *  @param isAwaited whether such a session's receipt is awaited from now on */
-  #noteReached(
-    entry: MessageEntry,
-    recipients: readonly SessionRecord[],
-    isForAnySession: boolean,
-    isAwaited: (session: SessionRecord) => boolean = () => true,
-  ): void {
+  /** @param recipients the sessions that get the message or its carbon; none if it is stored */
+  #noteReached(entry: Featured, recipients: readonly SessionRecord[], isForAnySession: boolean): void {
     const { options } = this.host;
     if (options.onWake === undefined) return;
     const message = storedOf(entry);
-    this.#notices ??= new WeakMap();
-    const notice = this.#notices.getOrInsertComputed(entry, () =>
-      noticeOf(message, options.parse(message.xml), this.name, recipients[0]),
-    );
+    if (!('notice' in entry)) entry.notice = noticeOf(message, options.parse(message.xml), this.name, recipients[0]);
+    const { notice } = entry;
     if (notice === undefined) return;
-    for (const session of recipients.filter(isAwaited)) this.#unattendedOf(session).add(notice);
+    for (const session of recipients) this.#unattendedOf(session).add(notice);
     // A room sends a private message to each session in it.
     if (!(isForAnySession || notice.isChat) || (notice.isPrivate && recipients.length > 0)) return;
     const isSpared = (session: SessionRecord): boolean =>
@@ -188,6 +218,9 @@ export class FeaturedAccount extends StanzaAccount {
   }
 
   protected override finish(): readonly AccountEffect[] {
+    // A message that waits for a session wakes its device, or that would never come for it.
+    if (this.#accepted !== undefined) this.#announce(this.#accepted);
+    this.#accepted = undefined;
     for (const [session, unattended] of this.#unattended ?? []) {
       unattended.advance({ type: session.isDetached ? 'session.detached' : 'session.resumed' });
       if (session.isReachable) continue;
@@ -195,54 +228,5 @@ export class FeaturedAccount extends StanzaAccount {
       this.#unattended?.delete(session);
     }
     return super.finish();
-  }
-
-  /** Clients that take no messages get carbons of a stored one all the same (XEP-0280 §6). */
-  override left(entry: MessageEntry): void {
-    if (entry.state.hasTag('stored')) {
-      this.#noteReached(entry, [], true);
-      for (const [session, carbon] of this.#receivedCarbons(entry, ({ hasOptedOut }) => hasOptedOut)) {
-        noteSession(this, session, { type: 'stanza.due', parcel: parcelOf(carbon) });
-        const all = (this.#copied ??= new WeakMap<SessionRecord, RecentKeys>());
-        if (!session.isHeldBack) all.getOrInsertComputed(session, () => new RecentKeys()).add(keyOf(storedOf(entry)));
-      }
-    }
-    super.left(entry);
-  }
-
-  override writeStored(session: SessionRecord, stored: StoredMessage & { readonly message: unknown }, mark: number) {
-    if (this.#copied?.get(session)?.has(keyOf(storedOf(stored))) === true) return 'written';
-    return super.writeStored(session, stored, mark);
-  }
-
-  /** A carbon repeats a message that has had its own fate. */
-  override requeueEarly(session: SessionRecord, early: EarlyMessage<WrittenMessage>): void {
-    if (!isCarbon(early.message.message)) super.requeueEarly(session, early);
-  }
-
-  override write(session: SessionRecord, given: Parcel): void {
-    const parcel = given as Written;
-    const { deferred, jid = '' } = this.host.sessions.get(this.name, session.id) ?? {};
-    if (deferred !== undefined && !session.isDraining) {
-      const { xml } = storedOf({ message: parcel.message ?? parcel.entry?.message });
-      const message = this.host.options.parse(xml);
-      if (isCopy(parcel) && deferred.defer({ xml, copy: parcel, receipt: parcel.receipt }, message, jid)) return;
-      for (const each of deferred.take(message.attrs['from'] ?? ''))
-        if (each.copy === undefined) this.push({ type: 'writePresence', session: session.id, xml: each.xml });
-        else super.write(session, each.copy);
-    }
-    if (isCopy(parcel)) return super.write(session, parcel);
-    if (session.isDraining) return;
-    recordEarly(session, { message: parcel.message }, 1);
-    this.writeNumbered(session, parcel.message, false);
-  }
-
-  override createPerformer(session: AddressedSession, event: LifecycleEvent | undefined): Performer {
-    const performer = super.createPerformer(session, event);
-    const { deferred } = this.host.sessions.get(this.name, session.id) ?? {};
-    if (deferred === undefined) return performer;
-    // A chat state that has waited may be of use to another session.
-    const releaseQueue = (): void => (performer.releaseQueue(), deferred.screen(({ copy }) => copy === undefined));
-    return { ...performer, releaseQueue };
   }
 }

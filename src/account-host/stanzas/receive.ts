@@ -96,6 +96,7 @@ function receiveIq(router: Router, received: Received, to: Address, isForServer:
 /** A repeated request is no error (XEP-0280 §4). */
 function switchCarbons(router: Router, { stanza, session }: Received, hasCarbons: boolean): void {
   Object.assign(router.recordOf(session) ?? {}, { hasCarbons });
+  if (hasCarbons) router.accountOf(session.user)?.noteCarbonsEnabled();
   router.write(session, resultOf(stanza));
 }
 

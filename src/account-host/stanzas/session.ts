@@ -1,6 +1,6 @@
 /** What the stanza host keeps of a session: its stream, and the XML and addresses that the machines leave out.
  *  @module */
-import type { MessageCopy } from '../../../machines/account/records.ts';
+import type { Copy } from '../../../machines/inbox/state.ts';
 import type { ResourceObserver } from '../../../machines/resource/api.ts';
 import type { Deferrable, DeferredStanzasOf } from '../../../machines/stanzas/deferred.ts';
 import type { XmlElement } from '../../../machines/stanzas/element.ts';
@@ -11,7 +11,7 @@ import type { StreamFault } from './xml.ts';
 
 /** Presence, or the copy of a chat state. Only the account can write a copy, since it numbers its messages. */
 export interface Deferred extends Deferrable {
-  readonly copy?: MessageCopy;
+  readonly copy?: Copy;
 }
 
 export interface Session {
@@ -39,6 +39,8 @@ export interface Session {
   onRouted?: (() => void) | undefined;
   /** The number of the last message for which its socket was awaited. */
   socketUpTo?: number | undefined;
+  /** The host has destroyed its connection, from which nothing was heard. */
+  isSilent?: true;
   /** Why it ends. From then on its stanzas are ignored. */
   ending?: Ending;
   /** Its user is being removed, perhaps behind her roster. */

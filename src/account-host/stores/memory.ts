@@ -1,82 +1,48 @@
 /** The store of `createAccounts` in memory. @module */
-import { includes } from '../../../machines/inbox/ranges.ts';
-import type { AccountsRecord, AccountsStore } from '../api.ts';
+import { RangeSet } from '../../../machines/inbox/range-set.ts';
+import type { Ranges } from '../../../machines/inbox/ranges.ts';
+import type { AccountsRecord, AccountsStore, StoredLedger } from '../api.ts';
 import { settingsOf } from './options.ts';
 import type { AccountsStoreOptions } from './options.ts';
-import { TakenIds } from './taken.ts';
 
-interface Row {
-  readonly sequence: number;
-  readonly json: string;
-  readonly expires: number;
-  had: readonly string[] | undefined;
-}
+/** One user's messages, by sequence. */
+type Rows = Map<number, { readonly json: string; expires: number }>;
 
-/** One user's rows, each list in the order of sequences. They are apart so that `append` needn't count them. */
-interface Rows {
-  readonly waiting: Row[];
-  readonly aside: Row[];
+/** The rows within some ranges. This takes time for the rows or for the ranges' sequences, whichever are fewer. */
+function within(rows: Rows, ranges: Ranges) {
+  const wanted = new RangeSet(ranges);
+  if (wanted.size > rows.size) return [...rows].filter(([sequence]) => wanted.has(sequence));
+  return [...wanted].flatMap((sequence) => {
+    const row = rows.get(sequence);
+    return row === undefined ? [] : [[sequence, row] as const];
+  });
 }
 
 /** A store for `createAccounts` that ends with the process, for tests and first steps. It answers at once.
  *  @throws RangeError for a limit that is not a whole number
  *  @example
- *  const store = memoryAccountsStore<string>({ limit: 1 });
- *  await store.append('juliet', [{ message: 'one' }, { message: 'two' }]); // [true, false] */
+ *  await memoryAccountsStore<string>({ limit: 100 }).loadLedger('juliet'); // undefined */
 export function memoryAccountsStore<Message>(options: AccountsStoreOptions = {}): AccountsStore<Message> {
-  const { limit, asideLimit, asideMs, clock } = settingsOf(options);
-  const stored = new Map<string, Rows>();
+  const { limits, asideMs, clock } = settingsOf(options);
+  const logs = new Map<string, { readonly ledger: StoredLedger; readonly rows: Rows }>();
   const saved = new Map<string, AccountsRecord>();
-  const takenIds = new TakenIds();
-  let lastSequence = 0;
-
-  function rowsOf(user: string): Row[] {
-    const { waiting = [], aside = [] } = stored.get(user) ?? {};
-    return [...waiting, ...aside].sort((one, other) => one.sequence - other.sequence);
-  }
-
-  function keep(user: string, rows: Rows): void {
-    const excess = rows.aside.length - asideLimit;
-    // Unlike `splice`, `shift` doesn't move the other rows.
-    if (excess === 1) rows.aside.shift();
-    else rows.aside.splice(0, excess);
-    if (rows.waiting.length + rows.aside.length > 0) stored.set(user, rows);
-    else stored.delete(user);
-  }
-
-  const replace = (user: string, rows: readonly Row[]): void =>
-    keep(user, { waiting: rows.filter(({ had }) => !had), aside: rows.filter(({ had }) => had) });
-  const remove = (user: string, isGone: (row: Row) => boolean): void =>
-    replace(
-      user,
-      rowsOf(user).filter((row) => !isGone(row)),
-    );
-
+  const rowsOf = (user: string): Rows => logs.get(user)?.rows ?? new Map();
   return {
-    append(user, messages, { ignoresLimit = false, ids } = {}) {
-      const rows = stored.get(user) ?? { waiting: [], aside: [] };
-      const plan = takenIds.plan(user, messages, ids, ignoresLimit ? Infinity : limit - rows.waiting.length);
-      for (const { message, had } of plan.rows) {
-        const expires = had ? clock.now() + asideMs : Infinity;
-        const row = { sequence: (lastSequence += 1), json: JSON.stringify(message), had, expires };
-        (had ? rows.aside : rows.waiting).push(row);
-      }
-      keep(user, rows);
-      takenIds.add(user, plan.ids);
-      return plan.taken;
-    },
-    load(user, after, count) {
-      const now = clock.now();
-      if (after === 0) remove(user, ({ expires }) => expires <= now);
-      const later = rowsOf(user).filter(({ sequence }) => sequence > after);
-      return later.slice(0, count).map(({ sequence, json, had }) => ({ sequence, message: JSON.parse(json), had }));
-    },
-    delete: (user, ranges) => remove(user, ({ sequence }) => includes(ranges, sequence)),
-    setAside(user, ranges, resource) {
-      const rows = rowsOf(user);
-      for (const row of rows)
-        if (includes(ranges, row.sequence) && !row.had?.includes(resource)) row.had = [...(row.had ?? []), resource];
-      replace(user, rows);
+    limits,
+    loadLedger: (user) => logs.get(user)?.ledger,
+    readTexts: (user, ranges) =>
+      within(rowsOf(user), ranges)
+        .filter(([, { expires }]) => expires > clock.now())
+        .map(([sequence, { json }]) => ({ sequence, message: JSON.parse(json) as Message })),
+    saveLedger(user, { previous, ledger, texts, removed, expiring }) {
+      if (logs.get(user)?.ledger.revision !== previous) return false;
+      const [rows, jsons] = [rowsOf(user), texts.map(({ message }) => JSON.stringify(message))];
+      for (const [sequence] of within(rows, removed)) rows.delete(sequence);
+      texts.forEach(({ sequence }, index) => rows.set(sequence, { json: jsons[index] as string, expires: Infinity }));
+      for (const [, row] of within(rows, expiring)) row.expires = clock.now() + asideMs;
+      if (ledger === undefined) logs.delete(user);
+      else logs.set(user, { ledger, rows });
+      return true;
     },
     save(user, records) {
       for (const { key, text } of records) {

@@ -4,7 +4,7 @@ import type { HubClock } from '../../hub/platform.ts';
 
 /** How much a store keeps for each user. */
 export interface AccountsStoreOptions {
-  /** How many unreceived messages she may have before new ones are refused: 1,000. */
+  /** How many unreceived messages may wait for her, as the setting `offlineLimit` says: 1,000. */
   readonly limit?: number | undefined;
   /** How many messages stay that only clients without presence have had: the newest 1,000. */
   readonly asideLimit?: number | undefined;
@@ -17,7 +17,7 @@ export interface AccountsStoreOptions {
 
 /** The options of a store in your database. */
 export interface SqlAccountsStoreOptions extends AccountsStoreOptions {
-  /** What the names of its tables `stored` and `saved` begin with: `waystate_`. */
+  /** What the names of its tables begin with, before `stored` or `saved`: `waystate_`. */
   readonly tablePrefix?: string | undefined;
 }
 
@@ -28,5 +28,5 @@ export function settingsOf(options: SqlAccountsStoreOptions) {
     if (!Number.isSafeInteger(value) || value < 0) throw new RangeError(`${name} must be a whole number from 0 on.`);
   if (!/^([a-z_][a-z\d_]{0,39})?$/.test(tablePrefix))
     throw new RangeError('tablePrefix may have up to 40 of a-z, 0-9 and _, and must not begin with a digit.');
-  return { limit, asideLimit, asideMs, clock, tablePrefix };
+  return { limits: { limit, asideLimit }, asideMs, clock, tablePrefix };
 }

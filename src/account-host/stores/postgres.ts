@@ -1,29 +1,30 @@
 /** The store of `createAccounts` in the embedder's PostgreSQL database. Each change is one statement, so it needs no
  *  connection of its own. @module */
+import { RangeSet } from '../../../machines/inbox/range-set.ts';
 import type { Ranges } from '../../../machines/inbox/ranges.ts';
 import { randomPrefix } from '../../hub/platform.ts';
 import { withoutTimeouts } from '../../hub/storage/postgres-timeouts.ts';
-import type { AccountsStore } from '../api.ts';
+import type { AccountsStore, StoredLedger } from '../api.ts';
+import { rangeOf } from '../sequences.ts';
 import { refuseFormerOwner } from './failures.ts';
 import type { Owner } from './failures.ts';
+import { ledgerWith } from './migration.ts';
 import { settingsOf } from './options.ts';
 import type { SqlAccountsStoreOptions } from './options.ts';
-import { planTrim } from './postgres-counts.ts';
-import type { LastAppend } from './postgres-counts.ts';
 import { rowsOf } from './postgres-driver.ts';
 import type { PostgresConnection } from './postgres-driver.ts';
 import { claimOf, expiryOf, statementsOf } from './postgres-statements.ts';
-import { TakenIds } from './taken.ts';
 
 /** JSON in ASCII, which a database of any encoding takes. */
 const encode = (value: unknown): string =>
   JSON.stringify(value).replaceAll(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 const decode = <Value = string>(json: string): Value => JSON.parse(json) as Value;
-/** The bounds of some ranges, and a new nonce for the note of the last append. */
-const changeOf = (ranges: Ranges): unknown[] => [
-  ranges.map(({ after }) => after),
-  ranges.map(({ upTo }) => upTo),
-  `"nonce":"${randomPrefix()}"`,
+const boundsOf = (ranges: Ranges): number[][] => [ranges.map(({ after }) => after), ranges.map(({ upTo }) => upTo)];
+
+/** A ledger's text begins with its revision, so that SQL need not parse it. */
+const swapOf = (previous: string | undefined, ledger: StoredLedger | undefined): (string | null)[] => [
+  previous === undefined ? null : `[${encode(previous)},`,
+  ledger === undefined ? null : encode([ledger.revision, ledger]),
 ];
 
 /** A store for `createAccounts` in your PostgreSQL database. `accounts.start()` creates its two tables if they are
@@ -39,75 +40,54 @@ export function postgresAccountsStore<Message>(
   options: SqlAccountsStoreOptions = {},
 ): AccountsStore<Message> {
   if (typeof connection?.query !== 'function') throw new TypeError('postgresAccountsStore needs a pool or a client.');
-  const { limit, asideLimit, asideMs, clock, tablePrefix } = settingsOf(options);
+  const { limits, asideMs, clock, tablePrefix } = settingsOf(options);
   const statements = statementsOf(tablePrefix);
-  const takenIds = new TakenIds();
   let owner: Owner | undefined;
   const query = <Row>(name: keyof typeof statements, ...values: unknown[]): Promise<readonly Row[]> =>
     rowsOf(connection, statements[name], values);
   /** A statement of the start may wait for a lock or read a whole table, and nothing tries it again. */
   const atStart = <Row>(sql: string): Promise<readonly Row[]> => rowsOf(connection, withoutTimeouts(sql), []);
 
-  async function asOwner<Row>(name: 'append' | 'save', user: string, ...values: unknown[]): Promise<Row> {
+  async function asOwner<Row>(name: 'saveLedger' | 'migrate' | 'save', user: string, ...values: unknown[]): Promise<Row> {
     const writer = owner;
     const [row] = await query<Row>(name, encode(user), writer ? encode(writer.epoch) : null, ...values);
     return row === undefined && writer !== undefined ? refuseFormerOwner(writer) : (row as Row);
   }
 
-  /** A bound of her unreceived messages, which is exact if it refuses one of `wanted` more. */
-  async function waitingOf(user: string, noted: number | undefined, wanted: number): Promise<number | undefined> {
-    if (wanted === 0 || (noted !== undefined && noted + wanted <= limit)) return noted;
-    return Number((await query<{ count: string }>('countWaiting', encode(user)))[0]?.count);
+  async function loadLedger(user: string): Promise<StoredLedger | undefined> {
+    const [row] = await query<{ text: string }>('loadLedger', encode(user));
+    return row && decode<[string, StoredLedger]>(row.text)[1];
   }
 
-  async function asideOf(user: string, from: number, count?: number): Promise<number[]> {
-    const rows = await query<{ sequence: string }>('aside', encode(user), from, count ?? null);
-    return rows.map(({ sequence }) => Number(sequence));
-  }
+  const swap = async (name: 'saveLedger' | 'migrate', user: string, ...values: unknown[]): Promise<boolean> =>
+    Number((await asOwner<{ count: string }>(name, user, ...values)).count) > 0;
 
-  const append: AccountsStore<Message>['append'] = async (user, messages, { ignoresLimit = false, ids } = {}) => {
-    const lastText = (await query<{ text: string }>('lastAppend', encode(user)))[0]?.text ?? null;
-    const last = lastText === null ? undefined : decode<LastAppend>(lastText);
-    // That append may be one of this process whose answer was lost.
-    if (last !== undefined) takenIds.add(user, last.ids);
-    const before = await waitingOf(user, last?.waiting, ignoresLimit ? 0 : messages.filter(({ had }) => !had).length);
-    const plan = takenIds.plan(user, messages, ids, ignoresLimit ? Infinity : limit - (before ?? 0));
-    if (plan.rows.length === 0) return plan.taken;
-    const added = plan.rows.filter(({ had }) => had).length;
-    const trim = await planTrim(last, { added, limit: asideLimit }, (from, count) => asideOf(user, from, count));
-    const nonce = randomPrefix();
-    const waiting = before === undefined ? undefined : before + plan.rows.length - added;
-    const aside = trim.aside && { ...trim.aside, nonce };
-    const next = encode({ nonce, ids: plan.ids, waiting, aside } satisfies LastAppend);
-    let place = 0;
-    const rows = plan.rows.filter(({ had }) => !had || (place += 1) > trim.skipped);
-    const texts = rows.map(({ message }) => encode(message));
-    const hads = rows.map(({ had }) => had?.map(encode).join('\n') ?? null);
-    const values = [lastText, next, texts, hads, clock.now() + asideMs, trim.removed];
-    const swaps = await asOwner<{ count: string }>('append', user, ...values);
-    // Another change has come between, perhaps an append of the same messages.
-    if (Number(swaps.count) === 0) return append(user, messages, { ignoresLimit, ids });
-    takenIds.add(user, plan.ids);
-    return plan.taken;
-  };
+  /** Moves a user's rows of releases up to 0.10.0 into her log, in one statement. */
+  async function migrate(user: string): Promise<void> {
+    const present = await loadLedger(user);
+    const found = await query<{ sequence: string; had: string[] | null }>('releasedRows', encode(user));
+    const rows = found.map(({ sequence, had }) => ({ sequence: Number(sequence), had: had?.map(decode<string>) }));
+    const { ledger, shift } = ledgerWith(present, rows);
+    const values = [...swapOf(present?.revision, ledger), rows.map(({ sequence }) => sequence), shift];
+    if (rows.length > 0 && !(await swap('migrate', user, ...values))) await migrate(user);
+  }
 
   return {
-    append,
-    async load(user, after, count) {
-      type Row = { sequence: string; message: string; had: string[] | null };
-      const rows = await query<Row>('load', encode(user), after, clock.now(), count);
-      return rows.map(({ sequence, message, had }) => {
-        return { sequence: Number(sequence), message: decode<Message>(message), had: had?.map(decode<string>) };
-      });
+    limits,
+    loadLedger,
+    async readTexts(user, ranges) {
+      type Row = { sequence: string; message: string };
+      const rows = await query<Row>('readTexts', encode(user), ...boundsOf(ranges), clock.now());
+      return rows.map(({ sequence, message }) => ({ sequence: Number(sequence), message: decode<Message>(message) }));
     },
-    async delete(user, ranges) {
-      await query('delete', encode(user), ...changeOf(ranges));
-      // Only `removeUser` deletes this far, and her name must not stay.
-      if (ranges.at(-1)?.upTo === Number.MAX_SAFE_INTEGER) await query('forgetAppend', encode(user));
-    },
-    async setAside(user, ranges, resource) {
-      await query('setAside', encode(user), ...changeOf(ranges), encode(resource));
-      await query('trim', encode(user), asideLimit);
+    async saveLedger(user, { previous, ledger, texts, removed, expiring }) {
+      const [sequences, expires] = [texts.map(({ sequence }) => sequence), clock.now() + asideMs];
+      const all = new RangeSet(expiring);
+      const added = [texts.map(({ message }) => encode(message)), sequences.map((at) => (all.has(at) ? expires : null))];
+      // A statement can change a row only once.
+      const others = all.difference(new RangeSet(sequences.map((sequence) => rangeOf(sequence - 1)))).ranges;
+      const values = [sequences, ...added, ...boundsOf(removed), ...boundsOf(others), expires];
+      return swap('saveLedger', user, ...swapOf(previous, ledger), ...values);
     },
     save(user, records) {
       const keys = records.map(({ key }) => encode(key));
@@ -121,7 +101,9 @@ export function postgresAccountsStore<Message>(
         await atStart(claimOf(tablePrefix, owner.epoch));
       }
       await atStart(statements.forgetAppends);
-      // `load` only passes over expired messages, since it must work while writes fail.
+      for (const { account } of await atStart<{ account: string }>(statements.releasedUsers))
+        await migrate(decode(account));
+      // `readTexts` only passes over expired messages, since it must work while writes fail.
       await atStart(expiryOf(tablePrefix, clock.now()));
       const rows = await atStart<{ account: string; key: string; text: string }>(statements.restore);
       return rows.map(({ account, key, text }) => ({ user: decode(account), key: decode(key), text: decode(text) }));

@@ -21,18 +21,13 @@ export class Commits {
     this.#driver = driver;
   }
 
-  /** @param change may be run again after a rollback, so it writes only to the database
-   *  @param answer is called once, after the commit */
-  write<Result, Answer>(
-    user: string,
-    change: () => Result,
-    answer: (result: Result) => Answer,
-  ): Answer | Promise<Answer> {
+  /** @param change may be run again after a rollback, so it writes only to the database */
+  write<Result>(user: string, change: () => Result): Result | Promise<Result> {
     this.settle(user);
-    if (this.#driver.sharesCommits) return answer(this.#driver.transaction(change));
+    if (this.#driver.sharesCommits) return this.#driver.transaction(change);
     if (this.#waiting.size === 0) afterThisTurn(() => this.settle());
     return new Promise((resolve, fail) => {
-      this.#waiting.set(user, { change, done: (result) => resolve(answer(result as Result)), fail });
+      this.#waiting.set(user, { change, done: (result) => resolve(result as Result), fail });
     });
   }
 

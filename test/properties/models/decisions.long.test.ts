@@ -53,14 +53,14 @@ const wrong: { readonly [Name in keyof Machines]?: readonly Machines[Name][] } =
   stepAccount: wrongAccounts,
   createAccounts: [
     (options) => ({ ...real.createAccounts(options), send: () => true }),
-    (options) => real.createAccounts({ ...options, store: Object.assign(options.store, { save: nothing }) }),
+    (options) => real.createAccounts({ ...options, store: Object.assign(options.store, { saveLedger: () => true }) }),
     (options) => {
       const accounts = real.createAccounts(options);
       return { ...accounts, send: (user, event, more) => (more?.onSafe?.(), accounts.send(user, event)) };
     },
   ],
-  memoryAccountsStore: [() => ({ ...real.memoryAccountsStore(), setAside: nothing })],
-  sqliteAccountsStore: [(database) => ({ ...real.sqliteAccountsStore(database), delete: nothing })],
+  memoryAccountsStore: [() => ({ ...real.memoryAccountsStore(), loadLedger: () => undefined })],
+  sqliteAccountsStore: [(database) => ({ ...real.sqliteAccountsStore(database), saveLedger: () => true })],
   createStreamManagement: [
     (options) => Object.assign(real.createStreamManagement(options), { accept: () => nothing }),
     (options) => real.createStreamManagement({ ...options, write: (xml) => [xml, xml].map(options.write) }),

@@ -4,6 +4,9 @@ import { SimulatedClock } from 'xstate';
 import { createAccounts, createStreamManagement, memoryAccountsStore } from '../../../machines/index.ts';
 import type { AccountsEffect, AccountsEvent, AccountsOptions } from '../../../machines/index.ts';
 import { SlowStore } from '../../../properties/models/decisions/accounts-store.ts';
+import { storedIn } from './process.ts';
+
+const full = { settings: { offlineLimit: 0 } };
 
 async function started(store = new SlowStore(), options: Partial<AccountsOptions<string>> = {}) {
   const [effects, errors, safe]: [AccountsEffect<string>[], string[], string[]] = [[], [], []];
@@ -41,7 +44,7 @@ async function started(store = new SlowStore(), options: Partial<AccountsOptions
 }
 
 test('a burst is saved once, and goes out a window at a time', async () => {
-  const { store, safe, tell, write, logIn, written } = await started();
+  const { store, safe, tell, write, wait, logIn, written } = await started();
   await logIn();
   const burst = Array.from({ length: 1_500 }, (_, index) => `m${index}`);
   burst.forEach((message) => write(message));
@@ -49,20 +52,23 @@ test('a burst is saved once, and goes out a window at a time', async () => {
   await store.settle();
   expect(safe).toEqual(burst);
   for (let upTo = 50; upTo <= 1_500; upTo += 50) tell('messages.received', { upTo });
-  await store.settle();
+  await wait(1);
   expect(written()).toEqual(burst);
-  expect(store.texts.filter((text) => text.includes('message.accepted'))).toHaveLength(1_500);
+  expect([store.texts, store.rowsOf('juliet')]).toEqual([burst, []]);
   expect([...store.records.keys()]).toEqual([expect.stringContaining('session')]);
 });
 
-test('messages for an absent user go straight to the stored ones, and a failed write keeps their order', async () => {
+test('messages for an absent user take one read and one write, and a failed write keeps their order', async () => {
   const { store, clock, errors, safe, write, stored } = await started();
   ['1', '2', '3'].forEach((message) => write(message));
-  await store.answer('failed');
-  expect([safe, errors]).toEqual([[], ['Error: the store has failed']]);
+  for (const outcome of ['done', 'done'] as const) await store.answer(outcome);
+  expect([safe.join(''), store.calls]).toEqual(['123', []]);
+  ['4', '5'].forEach((message) => write(message));
+  for (const outcome of ['done', 'failed'] as const) await store.answer(outcome);
+  expect([safe.length, errors]).toEqual([3, ['Error: the store has failed']]);
   clock.increment(100);
   await store.settle();
-  expect([stored().join(''), safe.join(''), store.texts]).toEqual(['123', '123', []]);
+  expect([stored().join(''), safe.join(''), store.texts.join('')]).toEqual(['12345', '12345', '12345']);
 });
 
 test('after a crash, contacts and rooms are told, and the messages are stored in order', async () => {
@@ -91,8 +97,7 @@ test('a record that is unreadable is reported without its text, stays, and stops
 
 test('a returned message is safe once the promise of `perform` is fulfilled', async () => {
   const sent = Promise.withResolvers<void>();
-  const { store, safe, write } = await started(undefined, { perform: () => sent.promise });
-  store.fullFor = 'juliet';
+  const { store, safe, write } = await started(undefined, { ...full, perform: () => sent.promise });
   write('1');
   await store.settle();
   expect(safe).toEqual([]);
@@ -119,7 +124,8 @@ test('an effect that throws stops no other, and an event from `perform` waits fo
 test('a malformed page is reported, and read again', async () => {
   const { store, clock, errors, write, logIn, written } = await started();
   write('1');
-  vi.spyOn(store, 'load').mockReturnValueOnce([{ sequence: '1', message: '1' }] as never);
+  await store.settle();
+  vi.spyOn(store, 'readTexts').mockReturnValueOnce([{ sequence: '1', message: '1' }] as never);
   await logIn();
   clock.increment(10_000);
   await store.settle();
@@ -141,7 +147,7 @@ test('bad input names its fault', async () => {
   const { accounts, store, tell, write } = await started();
   const perform = () => {};
   expect(() => createAccounts({ store } as never)).toThrow('`perform`');
-  expect(() => createAccounts({ store: {}, perform } as never)).toThrow('lacks append, load');
+  expect(() => createAccounts({ store: {}, perform } as never)).toThrow('lacks loadLedger, readTexts, saveLedger');
   expect(() => createAccounts({ store, perform, settings: { window: 0 } })).toThrow('window');
   expect(() => createAccounts({ store, perform }).send('juliet', { type: 'stream.lost', session: 's' })).toThrow(
     'start',
@@ -149,19 +155,20 @@ test('bad input names its fault', async () => {
   expect(() => createAccounts({ store, perform, storeTimeout: 0 })).toThrow('storeTimeout');
   expect(() => createStreamManagement({ session: 's' } as never)).toThrow('`write`');
   expect(() => tell('store.done', { request: 1 })).toThrow('themselves');
+  expect(() => tell('ledger.loaded', { request: 1, ledger: { head: 0, open: [], aside: [], had: [] } })).toThrow('themselves');
   expect(() => write(1n as never)).toThrow(TypeError);
   await expect(accounts.start()).rejects.toThrow('already');
 });
 
-test('a message that the store rejects is returned, and delays only those of its sender', async () => {
+test('a message that the store rejects is returned, and holds up no other', async () => {
   const { store, write, wait, stored, returned } = await started();
   store.rejected = '🙂';
   for (const message of ['1', '2', '🙂', '3']) write(message);
   write('nurse', { from: 'nurse' });
   await wait(1);
-  expect(stored()).toEqual(['1', '2', 'nurse']);
+  expect(stored()).toEqual(['1', '2', '3', 'nurse']);
   await wait(15);
-  expect([stored(), returned()]).toEqual([['1', '2', 'nurse', '3'], ['🙂']]);
+  expect([stored(), returned()]).toEqual([['1', '2', '3', 'nurse'], ['🙂']]);
 });
 
 test('a rejected copy of what a client without presence has had is given up, and stops no later one', async () => {
@@ -185,9 +192,9 @@ test('without limits, a rejected message waits for a client, and a call that han
   await wait(60);
   await logIn();
   expect(written()).toEqual(['🙂', '1']);
-  const save = vi.spyOn(store, 'save').mockReturnValue(new Promise(() => {}));
+  const save = vi.spyOn(store, 'saveLedger').mockReturnValue(new Promise(() => {}));
   await wait(120);
-  expect([save.mock.calls.length, errors.at(-1)]).toEqual([1, expect.stringContaining('`save` has not answered')]);
+  expect([save.mock.calls.length, errors.at(-1)]).toEqual([1, expect.stringContaining('`saveLedger` has not answered')]);
 });
 
 test.for([
@@ -197,7 +204,7 @@ test.for([
   const { store, safe, write, wait, logIn, written, returned } = await started();
   write('1');
   await store.settle();
-  for (const method of ['append', 'save', 'delete'] as const) vi.spyOn(store, method).mockImplementation(broken);
+  for (const method of ['saveLedger', 'save'] as const) vi.spyOn(store, method).mockImplementation(broken);
   for (const message of ['2', '3']) write(message);
   await wait(200);
   await logIn();
@@ -209,19 +216,21 @@ test.for([
 test('a read that hangs is reported, and made again', async () => {
   const { store, errors, write, wait, logIn, written } = await started();
   write('1');
-  vi.spyOn(store, 'load').mockReturnValueOnce(new Promise(() => {}));
+  await store.settle();
+  vi.spyOn(store, 'readTexts').mockReturnValueOnce(new Promise(() => {}));
   await logIn();
   await wait(20);
-  expect([errors, written()]).toEqual([[expect.stringContaining('`load` has not answered')], ['1']]);
+  expect([errors, written()]).toEqual([[expect.stringContaining('`readTexts` has not answered')], ['1']]);
 });
 
-test('a failed delete is made again after the session has ended', async () => {
+test('a failed save of a receipt is made again after the session has ended', async () => {
   const { store, tell, write, wait, logIn, stored } = await started();
   write('1');
   await logIn();
   tell('messages.received', { upTo: 1 });
   tell('stream.ended');
-  await store.answer('failed');
+  while (store.calls.length > 0) await store.answer('failed');
+  expect(stored()).toEqual(['1']);
   await wait(1);
   expect(stored()).toEqual([]);
 });
@@ -234,37 +243,58 @@ test.for(['logout', 'crash'])('what is safe is stored beyond the limit at a %s, 
   if (end === 'logout') host.tell('stream.ended');
   else host = await started(undefined, { store });
   host.write('4');
-  const stored = (await store.load('juliet', 0, 9)).map(({ message }) => message);
-  expect([stored.join(''), host.returned()]).toEqual(['123', ['4']]);
+  expect([(await storedIn(store)).join(''), host.returned()]).toEqual(['123', ['4']]);
 });
 
-test('a store that knows no `ignoresLimit` gets the error for a safe message again, until it has room', async () => {
+test('the messages of a journal of 0.10.0 are stored once and in order, beyond the limit', async () => {
+  const store = new SlowStore();
+  for (const [number, order, message] of [[7, 2, 'c'], [8, 0, 'a'], [9, 1, 'b']]) {
+    const text = JSON.stringify({ version: 1, number, order, event: { type: 'message.accepted', message, from: 'r' } });
+    store.records.set(`juliet message ${number}`, { user: 'juliet', key: `message ${number}`, text });
+  }
+  for (const outcome of ['hangs', 'done', 'done'] as const) {
+    const { stored, returned } = await started(store, full);
+    while (store.calls.length > 0) await store.answer(outcome);
+    expect([stored().join(''), store.records.size, returned()]).toEqual(outcome === 'done' ? ['abc', 0, []] : ['', 3, []]);
+  }
+});
+
+test('a safe message that goes back stays saved until its error is safe, and that is stored beyond the limit', async () => {
   const error = { type: 'message.accepted', message: 'error', from: 'juliet', messageType: 'error' } as const;
-  const { accounts, store, tell, write, wait, logIn } = await started(undefined, {
-    perform: (_, { type }): unknown => type === 'return' && accounts.send('romeo', error),
+  const { accounts, store, tell, write, wait, logIn, stored } = await started(undefined, {
+    ...full,
+    perform: (_, { type }): unknown => type === 'return' && accounts.send('romeo', { ...error, resource: 'gone' }),
   });
   await logIn();
-  write('1');
+  write('1', { resource: 'phone' });
   await store.settle();
-  const full = vi.spyOn(store, 'append').mockReturnValue([false]);
+  store.rejected = '"error"';
   tell('stream.ended');
   await wait(60);
-  expect([...store.records.keys()]).toEqual(['juliet message 1']);
-  full.mockRestore();
+  expect([stored(), [...store.records.keys()]]).toEqual([[], [expect.stringMatching(/^juliet message /)]]);
+  store.rejected = undefined;
   await wait(5);
   expect([store.rowsOf('romeo').length, store.records.size]).toEqual([1, 0]);
 });
 
-test.for([{ answer: [0] }, { answer: [null] }, { answer: false }])('$answer from append is a refusal', async (row) => {
-  const { store, errors, write, returned } = await started();
-  vi.spyOn(store, 'append').mockReturnValue(row.answer as never);
+test.for([
+  ['saveLedger', undefined, 'true or false'],
+  ['saveLedger', false, 'has refused the revision'],
+  ['loadLedger', null, 'with its `revision`'],
+  ['loadLedger', { revision: 'r', head: '1' }, 'head, open, aside, had'],
+] as const)('%s may not answer %j', async ([method, answer, text]) => {
+  const { store, errors, safe, write, wait, returned } = await started();
+  const wrong = vi.spyOn(store, method).mockReturnValue(answer as never);
   write('1');
-  expect([returned(), errors]).toEqual([['1'], [expect.stringContaining('true or false')]]);
+  await wait(60);
+  expect([safe, returned(), errors[0]]).toEqual([[], [], expect.stringContaining(text)]);
+  wrong.mockRestore();
+  await wait(5);
+  expect([safe, store.texts]).toEqual([['1'], ['1']]);
 });
 
 test('a message that is refused after close is not called safe', async () => {
-  const { accounts, store, safe, write } = await started();
-  store.fullFor = 'juliet';
+  const { accounts, store, safe, write } = await started(undefined, full);
   write('1');
   await Promise.all([accounts.close(), store.settle()]);
   expect(safe).toEqual([]);
@@ -295,24 +325,23 @@ test('a restart has 64 calls open at a time, and a login does not wait for the r
   expect(store.records.size).toBe(0);
 });
 
-test('an early message that enters the inbox anew survives a restart, before later ones', async () => {
+test('an early message whose receipt is taken back survives a restart, before later ones', async () => {
   const { store, tell, write, wait, written, stored } = await started();
   tell('resource.bound', { roundTripMs: 10 });
   write('early', { resource: 'phone', messageType: 'chat' });
-  await wait(1);
-  expect([written(), stored(), store.records.size]).toEqual([['early'], [], 0]);
+  await wait(2);
+  expect([written(), stored()]).toEqual([['early'], []]);
   tell('acks.enabled');
   write('later');
   for (const type of ['resource.bound', 'acks.enabled', 'presence.available'])
     tell(type, { session: 'd', resource: 'desk' });
   await store.settle();
-  // The desk gets both and acknowledges neither, so only their records have them.
+  // The desk gets both and acknowledges neither.
   tell('stream.lost');
   await store.settle();
-  expect(stored()).toEqual([]);
-  await started(store);
-  await store.settle();
-  expect(stored()).toEqual(['early', 'later']);
+  const next = await started(store);
+  await next.logIn();
+  expect(next.written()).toEqual(['early', 'later']);
 });
 
 test('stop says every goodbye, waits for rooms, and stores what no client has received', async () => {
@@ -340,7 +369,7 @@ test('stop ends while the store hangs, and the next start has what was safe', as
   await logIn();
   write('1');
   await store.settle();
-  const hung = (['append', 'save'] as const).map((name) =>
+  const hung = (['saveLedger', 'save'] as const).map((name) =>
     vi.spyOn(store, name).mockReturnValue(new Promise(() => {})),
   );
   await Promise.all([accounts.stop(), wait(60)]);
@@ -356,13 +385,14 @@ test('removeUser says her goodbyes and leaves nothing, and can be repeated after
   write('stored');
   await logIn();
   write('live');
-  vi.spyOn(store, 'delete').mockRejectedValueOnce(new Error('away'));
+  vi.spyOn(store, 'loadLedger').mockRejectedValueOnce(new Error('away'));
   await expect(accounts.removeUser('juliet')).rejects.toThrow('away');
   await Promise.all([accounts.removeUser('juliet'), accounts.removeUser('juliet')]);
   expect(effects.map(({ type }) => type).join()).toMatch(/echoUnavailable.*closeRoute/);
-  expect([returned(), store.load('juliet', 0, 9), store.restore()]).toEqual([['live'], [], []]);
+  expect([returned(), await storedIn(store), store.restore()]).toEqual([['live'], [], []]);
+  expect(store.loadLedger('juliet')).toBeUndefined();
   write('for a new user of that name');
-  expect(store.load('juliet', 0, 9)).toHaveLength(1);
+  expect(await storedIn(store)).toHaveLength(1);
 });
 
 test('a message for every session passes over only the one that has opted out', async () => {

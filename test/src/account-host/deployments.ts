@@ -1,12 +1,11 @@
 /** Two processes that overlap on one database. `open` gives another store on the same tables each time. @module */
 import { expect, vi } from 'vitest';
-import type { createAccounts } from '../../../machines/index.ts';
 import { startProcess, storedIn } from './process.ts';
 import type { Store } from './process.ts';
 
-/** Both run, and each saves messages for a client of its own. Then the older one crashes. */
-export async function expectOverlap(open: () => Store, first = open(), create?: typeof createAccounts): Promise<void> {
-  const older = await startProcess(first, {}, create);
+/** Both run, and each saves messages for a client of its own. Each finds the other's at its next save. */
+export async function expectOverlap(open: () => Store): Promise<void> {
+  const older = await startProcess(open());
   older.logIn('phone');
   older.write('before');
   await expect.poll(() => older.safe).toEqual(['before']);
@@ -14,13 +13,16 @@ export async function expectOverlap(open: () => Store, first = open(), create?: 
   newer.logIn('desk');
   older.write('old 1', 'old 2');
   await expect.poll(() => older.safe).toHaveLength(3);
+  await expect.poll(() => newer.written).toContain('before');
   newer.write('new 1', 'new 2');
-  await expect.poll(() => [newer.safe.length, newer.written]).toEqual([2, ['before', 'new 1', 'new 2']]);
+  await expect.poll(() => newer.written.toSorted()).toEqual(['before', 'new 1', 'new 2', 'old 1', 'old 2']);
   newer.acknowledge('desk');
+  older.write('old 3');
+  await expect.poll(() => older.safe).toHaveLength(4);
   await Promise.all([older.accounts.close(), newer.accounts.stop()]);
   const last = await startProcess(open());
   await last.accounts.stop();
-  expect(await storedIn(open())).toEqual(['old 1', 'old 2']);
+  expect(await storedIn(open())).toEqual(['old 3']);
   expect([older.errors, newer.errors, last.errors, await open().restore()]).toEqual([[], [], [], []]);
 }
 
@@ -49,6 +51,6 @@ export async function expectTakeover(open: () => Store): Promise<void> {
   // The newer one crashes, and its successor waits for nothing.
   const last = await startProcess(open(), { onReplaced });
   await last.accounts.stop();
-  expect([await storedIn(open()), await open().load('nurse', 0, 9)]).toEqual([['before', 'after'], []]);
+  expect([await storedIn(open()), await storedIn(open(), 'nurse')]).toEqual([['before', 'after'], []]);
   expect([newer.errors, last.errors, await open().restore()]).toEqual([[], [], []]);
 }

@@ -7,14 +7,16 @@ import type { AccountsStore } from '../../../src/account-host/index.ts';
 type Database = Parameters<typeof sqliteAccountsStore>[0];
 type Store = AccountsStore<string>;
 
-const storedIn = async (store: Store) => (await store.load('juliet', 0, 9)).map(({ message }) => message);
+const storedIn = async (store: Store) =>
+  (await store.readTexts('juliet', [{ after: 0, upTo: 9 }])).map(({ message }) => message);
 
-/** @returns how the append ends: `taken`, `temporary` or `rejected` */
-async function append(store: Store, ...texts: string[]): Promise<string> {
-  const messages = texts.map((message) => ({ message }));
+/** @returns how the save ends: `taken`, `refused`, `temporary` or `rejected` */
+async function save(store: Store, previous: string | undefined, ...messages: string[]): Promise<string> {
+  const texts = messages.map((message, index) => ({ sequence: index + 1, message }));
+  const ledger = { revision: 'r1', head: 2, open: [{ after: 0, upTo: 2 }], aside: [], had: [] };
   try {
-    await store.append('juliet', messages, { ids: texts });
-    return 'taken';
+    const isSaved = await store.saveLedger('juliet', { previous, ledger, texts, removed: [], expiring: [] });
+    return isSaved ? 'taken' : 'refused';
   } catch (error) {
     return (error as { isTemporary?: boolean }).isTemporary === true ? 'temporary' : 'rejected';
   }
@@ -42,11 +44,16 @@ export async function tryDriver(database: Database, exec: (sql: string) => unkno
   let count = 0;
   const brokenRules = await checkAccountsStore(() => open(`contract${(count += 1)}_`));
   const store = open('own_');
-  exec(`CREATE TRIGGER no_spam BEFORE INSERT ON own_stored WHEN new.message = '"spam"'
+  exec(`CREATE TRIGGER no_spam BEFORE INSERT ON own_stored_texts WHEN new.message = '"spam"'
     BEGIN SELECT raise(ABORT, 'spam'); END`);
-  const appends = [await append(store, 'a'), await append(store, 'a'), await append(store, 'b', 'spam')];
+  const saves = [await save(store, undefined, 'a'), await save(store, undefined, 'a')];
+  saves.push(await save(store, 'r1', 'b', 'spam'));
   const stored = await storedIn(store);
-  exec('DROP TABLE own_stored');
-  const withoutTable = await append(store, 'c');
-  return { brokenRules, appends, stored, withoutTable, afterCrash: await storedAfterCrash(() => open('crash_')) };
+  exec('DROP TABLE own_stored_texts');
+  const withoutTable = await save(store, 'r1', 'c');
+  exec('CREATE TABLE old_stored (sequence INTEGER PRIMARY KEY AUTOINCREMENT, user, message, had, expires)');
+  exec(`INSERT INTO old_stored VALUES (3, 'juliet', '"old"', '["bot"]', NULL)`);
+  await open('old_').restore();
+  const [migrated, afterCrash] = [await storedIn(open('old_')), await storedAfterCrash(() => open('crash_'))];
+  return { brokenRules, saves, stored, withoutTable, migrated, afterCrash };
 }

@@ -67,9 +67,10 @@ for (const [driver, runtime, args, main] of drivers) {
     const { stdout } = await promisify(execFile)(program ?? runtime, args, { cwd, timeout: 120_000 });
     expect(JSON.parse(stdout)).toEqual({
       brokenRules: [],
-      appends: ['taken', 'taken', 'rejected'],
+      saves: ['taken', 'refused', 'rejected'],
       stored: ['a'],
       withoutTable: 'temporary',
+      migrated: ['old'],
       afterCrash: ['safe'],
     });
   });

@@ -3,7 +3,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
 import { memoryAccountsStore, sqliteAccountsStore } from '../../../machines/index.ts';
 import { expectOverlap, expectTakeover } from './deployments.ts';
-import { startProcess, storedIn } from './process.ts';
+import { firstChange, startProcess, storedIn } from './process.ts';
 import type { Store } from './process.ts';
 
 function sqlite() {
@@ -11,17 +11,17 @@ function sqlite() {
   return { database, open: (): Store => sqliteAccountsStore(database) };
 }
 
-/** A store whose appends wait until `release`, as behind a lock. */
+/** A store whose saves of ledgers wait until `release`, as behind a lock. */
 function locked(inner: Store) {
   const { promise, resolve: release } = Promise.withResolvers<void>();
-  const store: Store = { ...inner, append: (...all) => promise.then(() => inner.append(...all)) };
+  const store: Store = { ...inner, saveLedger: (...all) => promise.then(() => inner.saveLedger(...all)) };
   return { store, release };
 }
 
 test.for([
   ['memory', () => memoryAccountsStore<string>({ limit: 2 })],
   ['SQLite', () => sqlite().open()],
-] as const)('appends that wait for two minutes store each message once in %s, and return none', async ([, open]) => {
+] as const)('saves that wait for two minutes store each message once in %s, and return none', async ([, open]) => {
   const { store, release } = locked(open());
   const { write, wait, safe, returned } = await startProcess(store);
   write('1', '2');
@@ -32,45 +32,57 @@ test.for([
   expect([await storedIn(store), safe, returned]).toEqual([['1', '2'], ['1', '2'], []]);
 });
 
-test('a store that ignores ids is not asked again once its late answer has come', async () => {
+test('a save whose answer is lost is not written again, and its message is deleted once it is received', async () => {
   const inner = memoryAccountsStore<string>();
-  const { store, release } = locked({ ...inner, append: (user, messages) => inner.append(user, messages) });
-  const { write, wait, safe, errors } = await startProcess(store);
-  write('1');
-  await wait(10);
-  release();
-  await wait(5);
-  expect([await storedIn(store), safe, errors.length]).toEqual([['1'], ['1'], 1]);
+  let losses = 1;
+  const saveLedger: Store['saveLedger'] = (...all) => {
+    const answer = inner.saveLedger(...all);
+    return (losses -= 1) < 0 ? answer : Promise.reject(Object.assign(new Error('reset'), { isTemporary: true }));
+  };
+  const { write, wait, logIn, acknowledge, safe } = await startProcess({ ...inner, saveLedger });
+  write('1', '2');
+  await wait(1);
+  expect([await storedIn(inner), safe]).toEqual([['1', '2'], ['1', '2']]);
+  logIn('phone');
+  losses = 1;
+  write('3');
+  acknowledge('phone');
+  await wait(2);
+  expect(await storedIn(inner)).toEqual([]);
 });
 
-test.for([
-  ['refuses', () => [false]],
-  ['rejects', () => Promise.reject(new Error('too long'))],
-] as const)('a message that the store %s is returned only when its first call has failed', async ([, later]) => {
-  const first = Promise.withResolvers<never>();
-  const answers = [first.promise];
-  const store: Store = { ...memoryAccountsStore(), append: () => answers.pop() ?? later() };
-  const { write, wait, returned } = await startProcess(store);
+test('a returned message is not stored by a save that is carried out late', async () => {
+  const [inner, { promise, resolve: release }] = [memoryAccountsStore<string>(), Promise.withResolvers<void>()];
+  let calls = 0;
+  const saveLedger: Store['saveLedger'] = (user, change) => {
+    if ((calls += 1) === 1) return promise.then(() => inner.saveLedger(user, change));
+    return change.texts.length > 0 ? Promise.reject(new Error('too long')) : inner.saveLedger(user, change);
+  };
+  const { write, wait, returned } = await startProcess({ ...inner, saveLedger });
   write('1');
-  await wait(120);
-  expect(returned).toEqual([]);
-  first.reject(new Error('cancelled'));
   await wait(60);
-  expect(returned).toEqual(['1']);
+  release();
+  await wait(1);
+  expect([returned, await storedIn(inner)]).toEqual([['1'], []]);
 });
 
-test('removeUser fails while a write may still succeed, and later leaves nothing', async () => {
-  const { store, release } = locked(memoryAccountsStore());
-  const { accounts, write, wait, returned } = await startProcess(store);
+test.for(['has', 'has no'])('a save that is under way at removeUser leaves nothing, if she %s ledger', async (has) => {
+  const [inner, { promise, resolve: release }] = [memoryAccountsStore<string>(), Promise.withResolvers<void>()];
+  if (has === 'has') void inner.saveLedger('juliet', firstChange('old'));
+  const saveLedger: Store['saveLedger'] = (user, change) =>
+    change.texts.length > 0 ? promise.then(() => inner.saveLedger(user, change)) : inner.saveLedger(user, change);
+  const { accounts, write, wait, returned } = await startProcess({ ...inner, saveLedger });
   write('1');
-  await Promise.all([expect(accounts.removeUser('juliet')).rejects.toThrow('may still'), wait(30)]);
+  await Promise.all([accounts.removeUser('juliet'), wait(30)]);
   release();
   await wait(10);
-  await accounts.removeUser('juliet');
-  expect([await storedIn(store), returned]).toEqual([[], []]);
+  expect([await storedIn(inner), returned]).toEqual([[], ['1']]);
+  write('new');
+  await wait(1);
+  expect(await storedIn(inner)).toEqual(['new']);
 });
 
-test.for(['save', 'load', 'delete'] as const)(
+test.for(['save', 'loadLedger', 'saveLedger'] as const)(
   'a `%s` of removeUser that is carried out late takes nothing from the next user of the name',
   async (method) => {
     const inner = memoryAccountsStore<string>({ limit: 2_000 });
@@ -78,10 +90,7 @@ test.for(['save', 'load', 'delete'] as const)(
     let isStuck = false;
     const call = (...all: never[]) => (inner[method] as (...all: never[]) => unknown)(...all);
     const stuck = (...all: never[]) => (isStuck ? ((isStuck = false), promise.then(() => call(...all))) : call(...all));
-    inner.append(
-      'juliet',
-      Array.from({ length: 1_500 }, () => ({ message: 'old' })),
-    );
+    void inner.saveLedger('juliet', firstChange(...Array<string>(1_500).fill('old')));
     const { accounts, write, wait, safe } = await startProcess({ ...inner, [method]: stuck });
     accounts.keepCount('juliet', 'phone', 0);
     isStuck = true;
@@ -94,23 +103,9 @@ test.for(['save', 'load', 'delete'] as const)(
   },
 );
 
-test('removeUser also fails while a write may succeed whose message a client has received', async () => {
-  const { store, release } = locked(memoryAccountsStore());
-  const { accounts, write, wait, logIn, acknowledge, written } = await startProcess(store);
-  write('1');
-  logIn('phone');
-  await wait(15);
-  acknowledge('phone');
-  await expect(accounts.removeUser('juliet')).rejects.toThrow('may still');
-  release();
-  await wait(1);
-  await accounts.removeUser('juliet');
-  expect([written, await storedIn(store)]).toEqual([['1'], []]);
-});
-
 test('a write that never ends stops no removal once the store has taken its message', async () => {
   const [inner, answers] = [memoryAccountsStore<string>(), [new Promise<never>(() => {})]];
-  const store: Store = { ...inner, append: (...all) => answers.pop() ?? inner.append(...all) };
+  const store: Store = { ...inner, saveLedger: (...all) => answers.pop() ?? inner.saveLedger(...all) };
   const { accounts, write, wait, safe } = await startProcess(store);
   write('1');
   await wait(15);
@@ -135,9 +130,23 @@ function withLateSave(isLate: (record: { key: string; text: string | undefined }
 test.for([
   ['succeeds', false],
   ['reports a failure', true],
-] as const)('a received message is not restored if its save %s after the timeout', async ([, isInDoubt]) => {
-  const { inner, store, release } = withLateSave(({ key }) => key.startsWith('message'), isInDoubt);
-  const { write, wait, logIn, logOut, acknowledge, written } = await startProcess(store);
+] as const)('an ended session is not restored if its save %s after the timeout', async ([, isInDoubt]) => {
+  const { inner, store, release } = withLateSave(({ key }) => key.startsWith('session'), isInDoubt);
+  const { wait, logIn, logOut } = await startProcess(store);
+  logIn('phone');
+  await wait(20);
+  logOut('phone');
+  await wait(60);
+  release();
+  await wait(1);
+  expect([...(await inner.restore())]).toEqual([]);
+});
+
+test('a received message is not stored by a save that is carried out after its timeout', async () => {
+  const [inner, { promise, resolve: release }] = [memoryAccountsStore<string>(), Promise.withResolvers<void>()];
+  const saveLedger: Store['saveLedger'] = (user, change) =>
+    change.texts.length > 0 ? promise.then(() => inner.saveLedger(user, change)) : inner.saveLedger(user, change);
+  const { write, wait, logIn, logOut, acknowledge, written } = await startProcess({ ...inner, saveLedger });
   logIn('phone');
   write('1');
   await wait(20);
@@ -146,11 +155,11 @@ test.for([
   await wait(60);
   release();
   await wait(1);
-  expect([written, [...(await inner.restore())]]).toEqual([['1'], []]);
+  expect([written, await storedIn(inner)]).toEqual([['1'], []]);
 });
 
 test('a save that ends after removeUser leaves nothing', async () => {
-  const { inner, store, release } = withLateSave(({ key }) => key.startsWith('message'));
+  const { inner, store, release } = withLateSave(({ key }) => key.startsWith('session'));
   const { accounts, write, wait, logIn } = await startProcess(store);
   logIn('phone');
   write('1');
@@ -173,7 +182,7 @@ test('a deletion that ends after its timeout does not cost an available session 
 });
 
 test('closed accounts make no call when a save ends after its timeout', async () => {
-  const { inner, store, release } = withLateSave(({ key }) => key.startsWith('message'));
+  const { inner, store, release } = withLateSave(({ key }) => key.startsWith('session'));
   const { accounts, write, wait, logIn, acknowledge } = await startProcess(store);
   logIn('phone');
   write('1');
@@ -182,7 +191,7 @@ test('closed accounts make no call when a save ends after its timeout', async ()
   await accounts.stop();
   release();
   await wait(1);
-  expect([...(await inner.restore())]).toMatchObject([{ key: expect.stringMatching(/^message/) }]);
+  expect([...(await inner.restore())]).toMatchObject([{ key: expect.stringMatching(/^session/) }]);
 });
 
 test('messages wait while SQLite is full, and are stored in order when it has room', async () => {
@@ -205,7 +214,7 @@ test('messages wait while SQLite is full, and are stored in order when it has ro
 test('a message that a constraint of SQLite rejects is returned', async () => {
   const { database, open } = sqlite();
   const { write, wait, returned } = await startProcess(open());
-  database.exec(`CREATE TRIGGER no_spam BEFORE INSERT ON waystate_stored WHEN new.message = '"spam"'
+  database.exec(`CREATE TRIGGER no_spam BEFORE INSERT ON waystate_stored_texts WHEN new.message = '"spam"'
     BEGIN SELECT raise(ABORT, 'spam'); END`);
   write('spam', '1');
   await wait(30);
@@ -224,13 +233,28 @@ test('a process with onReplaced takes SQLite over', () => expectTakeover(sqlite(
 test('an onReplaced that is no function is refused', () =>
   expect(startProcess(memoryAccountsStore(), { onReplaced: true as never })).rejects.toThrow('`onReplaced`'));
 
-test('messages keep their order through several crashes, while none can be stored', async () => {
+test('messages keep their order through several crashes', async () => {
   const store = memoryAccountsStore<string>();
   for (const message of '123456') {
-    const { logIn, write } = await startProcess({ ...store, append: () => expect.fail('away') });
+    const { logIn, write } = await startProcess(store);
     logIn(`phone ${message}`);
     write(message);
   }
-  await startProcess(store);
   expect((await storedIn(store)).join('')).toBe('123456');
+});
+
+test('a login finds what another process has stored or set aside since the first login', async () => {
+  const store = memoryAccountsStore<string>();
+  const [older, newer] = [await startProcess(store), await startProcess(store)];
+  const bind = (process: typeof older) =>
+    process.accounts.send('juliet', { type: 'resource.bound', session: 'bot', resource: 'bot' });
+  newer.logIn('desk');
+  bind(older);
+  older.write('aside');
+  older.logOut('bot');
+  older.write('open');
+  newer.accounts.send('juliet', { type: 'presence.available', session: 'desk', priority: -1 });
+  bind(newer);
+  await newer.wait(5);
+  expect(newer.written).toEqual(['open']);
 });

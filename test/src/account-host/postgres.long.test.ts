@@ -7,8 +7,8 @@ import { accountsStoresAgree, judgeStores } from '../../../properties/models/dec
 import { checkAccountsStore } from '../../../properties/conformance/store/accounts-contract.ts';
 import { withPostgres } from '../stores/postgres/suite.ts';
 import { expectOverlap, expectTakeover } from './deployments.ts';
-import { expectForeignWrites, expectLimits, expectRepetitions, expectSharedLimits } from './limits.ts';
-import { startProcess, storedIn } from './process.ts';
+import { expectLimits, expectMigration } from './limits.ts';
+import { firstChange, startProcess, storedIn } from './process.ts';
 
 function poolOf(connectionString: string): pg.Pool {
   const pool = new pg.Pool({ connectionString });
@@ -40,7 +40,6 @@ withPostgres('the store of accounts in PostgreSQL', (cluster) => {
       postgresAccountsStore<string>(pool, { ...options, tablePrefix: `t${(count += 1)}_` });
     expect(await checkAccountsStore(open)).toEqual([]);
     await expectLimits(open);
-    await expectRepetitions(open);
     for (const seed of [1, 2, 3])
       expect(
         await checkModel({ ...accountsStoresAgree, play: (run) => judgeStores(run, [open()]) }, seed),
@@ -57,27 +56,27 @@ withPostgres('the store of accounts in PostgreSQL', (cluster) => {
     }) as never);
     const open = (options = {}) =>
       postgresAccountsStore<string>(client, { ...options, tablePrefix: `c${(count += 1)}_` });
-    await expect(open().load('juliet', 0, 1)).rejects.toMatchObject({ code: '42P01', isTemporary: true });
-    const [failures] = await Promise.all([checkAccountsStore(open), expectRepetitions(open)]);
+    await expect(open().loadLedger('juliet')).rejects.toMatchObject({ code: '42P01', isTemporary: true });
+    const [failures] = await Promise.all([checkAccountsStore(open), expectLimits(open)]);
     expect([failures, most]).toEqual([[], 1]);
   });
 
-  test('a message whose appends all wait for an index is stored once, and not returned', async () => {
+  test('a message whose saves all wait for an index is stored once, and not returned', async () => {
     const store = opener('index_')();
-    const append = vi.spyOn(store, 'append');
+    const save = vi.spyOn(store, 'saveLedger');
     const { write, wait, safe, returned } = await startProcess(store);
     const administrator = await clientOf(cluster.url());
     await administrator.query('BEGIN; CREATE INDEX ON index_stored (account)');
     write('1');
-    while (append.mock.calls.length < 7 && returned.length === 0) await wait(1);
+    while (save.mock.calls.length < 7 && returned.length === 0) await wait(1);
     await expect.poll(waiting).toHaveLength(7);
     await administrator.query('COMMIT');
-    await Promise.all(append.mock.results.map(({ value }) => value));
+    await Promise.all(save.mock.results.map(({ value }) => value));
     await expect.poll(() => safe).toEqual(['1']);
     expect([await storedIn(store), returned]).toEqual([['1'], []]);
   });
 
-  test('an append whose answer is lost is not written again, and removeUser leaves no row', async () => {
+  test('a save whose answer is lost is not written again, and removeUser leaves no row', async () => {
     const pool = poolOf(cluster.url());
     const losses = [new Error('Connection terminated unexpectedly')];
     async function query(sql: string, values?: unknown[]) {
@@ -86,63 +85,77 @@ withPostgres('the store of accounts in PostgreSQL', (cluster) => {
       return loss ? Promise.reject(loss) : result;
     }
     const store = postgresAccountsStore<string>({ query }, { tablePrefix: 'lost_' });
-    const { accounts } = await startProcess(store);
-    const append = (message: string) => store.append('juliet', [{ message }], { ids: [message] });
-    await expect(append('1')).rejects.toMatchObject({ isTemporary: true });
-    for (const message of '21') await append(message);
-    expect(await storedIn(store)).toEqual(['1', '2']);
+    const { accounts, write, wait, safe, returned, errors } = await startProcess(store);
     await pool.query(`ALTER TABLE lost_stored ADD CHECK (message <> '"spam"')`);
-    await expect(append('spam')).rejects.not.toHaveProperty('isTemporary');
+    write('1', '2');
+    await expect.poll(async () => (await wait(1), safe)).toEqual(['1', '2']);
+    expect(errors).toMatchObject([{ isTemporary: true }]);
+    write('spam');
+    await expect.poll(async () => (await wait(5), returned)).toEqual(['spam']);
+    expect(await storedIn(store)).toEqual(['1', '2']);
     await accounts.removeUser('juliet');
     expect(await cluster.sql('SELECT account FROM lost_stored UNION SELECT account FROM lost_saved')).toEqual([]);
   });
 
-  test('an append and a takeover wait for a write that is not committed', async () => {
+  test('a save and a takeover wait for a write that is not committed', async () => {
     const [open, client] = [opener('slow_'), await clientOf(cluster.url())];
     const slow = postgresAccountsStore<string>(client, { tablePrefix: 'slow_' });
     await slow.restore({ onReplaced() {} });
     await client.query('BEGIN');
-    await slow.append('juliet', [{ message: '1' }]);
+    await slow.saveLedger('juliet', firstChange('1'));
     await slow.save('juliet', [{ key: 'a', text: 'late' }]);
-    const appended = open().append('juliet', [{ message: '2' }]);
+    const saved = open().saveLedger('juliet', firstChange('2'));
     await expect.poll(waiting).toHaveLength(1);
     const restored = open().restore({ onReplaced() {} });
     await expect.poll(waiting).toHaveLength(2);
     await client.query('COMMIT');
-    expect([await appended, await restored]).toEqual([[true], [{ user: 'juliet', key: 'a', text: 'late' }]]);
-    expect(await storedIn(slow)).toEqual(['1', '2']);
+    expect([await saved, await restored]).toEqual([false, [{ user: 'juliet', key: 'a', text: 'late' }]]);
+    expect(await storedIn(slow)).toEqual(['1']);
   });
 
-  test('keeps its limits beside the writes of another process, and of plain SQL', async () => {
+  test('moves the rows of 0.10.0 into the logs, also after a start that was cut', async () => {
     const pool = poolOf(cluster.url());
-    const open = (tablePrefix: string) => (options: object) =>
-      postgresAccountsStore<string>(pool, { ...options, tablePrefix });
-    await expectSharedLimits(open('both_'));
-    await expectForeignWrites(open('hand_'), (sql) => pool.query(sql.replace('stored', 'hand_stored')));
+    const open = () => postgresAccountsStore<string>(pool, { tablePrefix: 'old_' });
+    const insert = (user: string, message: string, had?: string[]) => {
+      const values = [JSON.stringify(user), JSON.stringify(message), had?.map((name) => JSON.stringify(name)) ?? null];
+      return pool.query('INSERT INTO old_stored (account, message, had) VALUES ($1, $2, $3)', values);
+    };
+    await open().restore();
+    await expectMigration(open, insert);
+    for (const user of ['nurse', 'tybalt']) await insert(user, `for ${user}`);
+    await pool.query(`ALTER TABLE old_stored ADD CONSTRAINT fault CHECK (account <> '["tybalt"]')`);
+    await expect(open().restore()).rejects.toThrow('fault');
+    await pool.query('ALTER TABLE old_stored DROP CONSTRAINT fault');
+    await open().restore();
+    expect([await storedIn(open(), 'nurse'), await storedIn(open(), 'tybalt')]).toEqual([['for nurse'], ['for tybalt']]);
   });
 
-  test('an append reads a few rows, however many wait or are set aside', async () => {
+  test('a save reads a few rows, however many wait', async () => {
     const client = await clientOf(cluster.url());
-    const stores = [0, 1].map(() => postgresAccountsStore<string>(client, { tablePrefix: 'flat_' }));
-    await stores[0]!.restore();
-    await stores[0]!.append('juliet', Array(900).fill({ message: 'waits' }));
-    await stores[0]!.append('juliet', Array(1_000).fill({ message: 'aside', had: ['bot'] }));
-    await stores[0]!.append('juliet', [{ message: 'aside', had: ['bot'] }]);
+    const store = postgresAccountsStore<string>(client, { tablePrefix: 'flat_' });
+    await store.restore();
+    const first = firstChange(...Array<string>(2_000).fill('waits'));
+    await store.saveLedger('juliet', first);
+    let head = 2_000;
+    const saveNext = () => {
+      const [texts, expiring] = [[{ sequence: (head += 1), message: 'new' }], [{ after: head - 2, upTo: head }]];
+      const removed = [{ after: head - 2_001, upTo: head - 2_000 }];
+      return store.saveLedger('juliet', { ...first, previous: 'r1', texts, removed, expiring });
+    };
     const read = async () => {
       const sql =
         "SELECT seq_tup_read + idx_tup_fetch AS n FROM pg_stat_xact_user_tables WHERE relname = 'flat_stored'";
       return Number((await client.query(sql)).rows[0].n);
     };
     // The planner must choose well without statistics, and with them.
-    for (const first of ['BEGIN', 'BEGIN; ANALYZE flat_stored']) {
-      await client.query(first);
+    for (const begin of ['BEGIN', 'BEGIN; ANALYZE flat_stored']) {
+      await client.query(begin);
       const before = await read();
-      for (let turn = 0; turn < 20; turn += 1)
-        await stores[turn % 2]!.append('juliet', [{ message: 'aside', had: ['bot'] }, { message: 'waits' }]);
+      for (let turn = 0; turn < 20; turn += 1) await saveNext();
       expect((await read()) - before).toBeLessThan(20 * 10);
       await client.query('COMMIT');
     }
-    expect(await stores[0]!.load('juliet', 0, 9_999)).toHaveLength(1_940);
+    expect(await storedIn(store)).toHaveLength(2_000);
   });
 
   test('two processes lose nothing', () => expectOverlap(opener('overlap_')));

@@ -2,26 +2,32 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { SimulatedClock } from 'xstate';
 import { createAccounts } from '../../../machines/index.ts';
-import type { AccountsOptions, AccountsStore } from '../../../machines/index.ts';
+import type { AccountsOptions, AccountsStore, LedgerChange } from '../../../machines/index.ts';
 
 export type Store = AccountsStore<string>;
 
-export const storedIn = async (store: Store): Promise<string[]> =>
-  (await store.load('juliet', 0, 10_000)).map(({ message }) => message);
+export async function storedIn<Message>(store: AccountsStore<Message>, user = 'juliet'): Promise<Message[]> {
+  const rows = await store.readTexts(user, [{ after: 0, upTo: 2 ** 36 }]);
+  return rows.toSorted((one, other) => one.sequence - other.sequence).map(({ message }) => message);
+}
 
-/** @param create that of another release */
+/** The first change of a user's ledger, which stores some messages. */
+export function firstChange<Message>(...messages: Message[]): LedgerChange<Message> {
+  const ledger = { revision: 'r1', head: messages.length, open: [{ after: 0, upTo: messages.length }], aside: [], had: [] };
+  const texts = messages.map((message, index) => ({ sequence: index + 1, message }));
+  return { previous: undefined, ledger, texts, removed: [], expiring: [] };
+}
+
 export async function startProcess(
   store: Store,
   options: Partial<AccountsOptions<string>> = {},
-  create = createAccounts,
 ) {
   const [written, returned, safe, types]: [string[], string[], string[], string[]] = [[], [], [], []];
   const errors: unknown[] = [];
   const clock = new SimulatedClock();
-  const accounts = create<string>({
+  const accounts = createAccounts<string>({
     store,
-    // Without `now`, records get their numbers as they do in real time.
-    clock: { setTimeout: clock.setTimeout.bind(clock), clearTimeout: clock.clearTimeout.bind(clock) },
+    clock,
     perform(_, effect) {
       types.push(effect.type);
       if (effect.type === 'write') written.push(effect.message);

@@ -1,11 +1,11 @@
-/** `sqliteAccountsStore`: its counts of each user's messages, and the commits that users share. @module */
+/** `sqliteAccountsStore`: the migration of released rows, and the commits that users share. @module */
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { sqliteAccountsStore } from '../../../machines/index.ts';
 import { temporaryFolder } from '../embedded/embedded.ts';
-import { expectForeignWrites, expectSharedLimits } from './limits.ts';
-import { startProcess, storedIn } from './process.ts';
+import { expectMigration } from './limits.ts';
+import { firstChange, startProcess, storedIn } from './process.ts';
 
 const temporaryFile = (): string => join(temporaryFolder(), 'messages.sqlite');
 
@@ -16,38 +16,44 @@ function connect(file = ':memory:', options = {}): DatabaseSync {
   return database;
 }
 
-describe('the counts', () => {
-  test('follow the writes of another process', () => {
-    const file = temporaryFile();
-    return expectSharedLimits((options) => sqliteAccountsStore(connect(file), options));
-  });
-
-  test('follow plain SQL', () => {
+describe('the rows of 0.10.0', () => {
+  function released() {
     const database = connect();
-    const open = (options: object) => sqliteAccountsStore<string>(database, { ...options, tablePrefix: '' });
-    return expectForeignWrites(open, (sql) => database.exec(sql));
+    database.exec('CREATE TABLE waystate_stored (sequence INTEGER PRIMARY KEY AUTOINCREMENT, user, message, had, expires)');
+    const statement = database.prepare('INSERT INTO waystate_stored VALUES (NULL, ?, ?, ?, NULL)');
+    const insert = (user: string, message: string, had?: string[]) =>
+      statement.run(user, JSON.stringify(message), had ? JSON.stringify(had) : null);
+    return { database, insert, open: (options = {}) => sqliteAccountsStore<string>(database, options) };
+  }
+
+  test('move into the logs', () => {
+    const { open, insert } = released();
+    return expectMigration(open, insert);
   });
 
-  test('begin with the rows of a database without them, which a tool can read before', async () => {
-    const file = temporaryFile();
-    const database = connect(file);
-    const store = sqliteAccountsStore<string>(database, { limit: 2, asideLimit: 1 });
-    database.exec(`INSERT INTO waystate_stored VALUES (1, 'juliet', '"a"', NULL, NULL),
-      (2, 'juliet', '"b"', '["bot"]', NULL), (3, 'romeo', '"c"', NULL, NULL)`);
-    expect(sqliteAccountsStore(connect(file, { readOnly: true })).load('juliet', 0, 9)).toHaveLength(2);
-    const messages = [{ message: 'd', had: ['bot'] }, { message: 'e' }, { message: 'f' }];
-    expect(await store.append('juliet', messages)).toEqual([true, true, false]);
-    expect(await storedIn(store)).toEqual(['a', 'd', 'e']);
+  test.for([
+    'INSERT ON waystate_stored_ledgers',
+    'INSERT ON waystate_stored_texts',
+    'DELETE ON waystate_stored',
+  ])('stay whole if the migration fails at %s', async (step) => {
+    const { database, open, insert } = released();
+    for (const user of ['juliet', 'romeo']) insert(user, 'a');
+    const store = open();
+    const row = step.startsWith('INSERT') ? 'new' : 'old';
+    database.exec(`CREATE TRIGGER fault BEFORE ${step} WHEN ${row}.user = 'romeo' BEGIN SELECT raise(ABORT, 'cut'); END`);
+    expect(() => store.restore()).toThrow('cut');
+    database.exec('DROP TRIGGER fault');
+    void open().restore();
+    expect([await storedIn(open()), await storedIn(open(), 'romeo')]).toEqual([['a'], ['a']]);
   });
 
-  test('outlast neither their user nor their table', async () => {
-    const database = connect();
-    const store = sqliteAccountsStore<string>(database);
-    for (const user of ['juliet', 'romeo']) await store.append(user, [{ message: 'a' }]);
-    await store.delete('romeo', [{ after: 0, upTo: 9 }]);
-    expect(database.prepare('SELECT user FROM waystate_stored_counts').all()).toEqual([{ user: 'juliet' }]);
-    database.exec('DROP TABLE waystate_stored');
-    expect(await sqliteAccountsStore(database, { limit: 1 }).append('juliet', [{ message: 'b' }])).toEqual([true]);
+  test('stay set aside, however many gaps lie between them', async () => {
+    const { open, insert } = released();
+    for (const message of 'abcde') for (const user of ['juliet', 'romeo']) insert(user, message, ['bot']);
+    const { accounts, write } = await startProcess(open({ limit: 1 }));
+    write('f');
+    await accounts.stop();
+    expect((await storedIn(open())).join('')).toBe('abcdef');
   });
 });
 
@@ -58,12 +64,11 @@ describe('shared commits', () => {
     const file = temporaryFile();
     const [database, reader] = [connect(file), sqliteAccountsStore<string>(connect(file))];
     const store = sqliteAccountsStore<string>(database);
-    void store.append('nurse', []);
     const { accounts } = await startProcess(store);
     const exec = vi.spyOn(database, 'exec');
     const seen: unknown[] = [];
     for (const user of ['juliet', 'romeo', 'nurse']) {
-      const onSafe = () => seen.push(reader.load(user, 0, 9));
+      const onSafe = () => seen.push(reader.readTexts(user, [{ after: 0, upTo: 9 }]));
       accounts.send(user, { type: 'message.accepted', message: user, from: 'tybalt' }, { onSafe });
     }
     expect(seen).toEqual([]);
@@ -75,10 +80,10 @@ describe('shared commits', () => {
   test("fail only the change that is at fault, and write the others' once", async () => {
     const database = connect();
     const store = sqliteAccountsStore<string>(database);
-    database.exec(`CREATE TRIGGER no_spam BEFORE INSERT ON waystate_stored WHEN new.message = '"spam"'
+    database.exec(`CREATE TRIGGER no_spam BEFORE INSERT ON waystate_stored_texts WHEN new.message = '"spam"'
       BEGIN SELECT raise(ABORT, 'spam'); END`);
-    const append = (user: string, message: string) => store.append(user, [{ message }], { ids: [message] });
-    const outcomes = await outcomesOf(append('juliet', 'a'), append('romeo', 'spam'), append('nurse', 'b'));
+    const save = (user: string, message: string) => store.saveLedger(user, firstChange(message));
+    const outcomes = await outcomesOf(save('juliet', 'a'), save('romeo', 'spam'), save('nurse', 'b'));
     expect([outcomes, await storedIn(store)]).toEqual([['fulfilled', 'rejected', 'fulfilled'], ['a']]);
   });
 
@@ -86,13 +91,13 @@ describe('shared commits', () => {
     const file = temporaryFile();
     const [database, other] = [connect(file), connect(file)];
     const store = sqliteAccountsStore<string>(database);
-    const calls = ['juliet', 'romeo'].map((user) => store.append(user, [{ message: 'a' }], { ids: ['a'] }));
+    const calls = ['juliet', 'romeo'].map((user) => store.saveLedger(user, firstChange('a')));
     other.exec('BEGIN IMMEDIATE');
     const exec = vi.spyOn(database, 'exec');
     await Promise.all(calls.map((call) => expect(call).rejects.toMatchObject({ isTemporary: true })));
     expect(exec).toHaveBeenCalledOnce();
     other.exec('COMMIT');
-    await store.append('juliet', [{ message: 'a' }], { ids: ['a'] });
+    await store.saveLedger('juliet', firstChange('a'));
     expect(await storedIn(store)).toEqual(['a']);
   });
 
@@ -100,7 +105,7 @@ describe('shared commits', () => {
     const [file, onReplaced] = [temporaryFile(), vi.fn()];
     const store = sqliteAccountsStore<string>(connect(file));
     void store.restore({ onReplaced });
-    const calls = [store.append('juliet', [{ message: 'a' }]), store.save('romeo', [{ key: 'a', text: 'b' }])];
+    const calls = [store.saveLedger('juliet', firstChange('a')), store.save('romeo', [{ key: 'a', text: 'b' }])];
     const newer = sqliteAccountsStore<string>(connect(file));
     void newer.restore({ onReplaced() {} });
     expect(await outcomesOf(...calls)).toEqual(['rejected', 'rejected']);

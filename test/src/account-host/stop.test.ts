@@ -39,19 +39,18 @@ test('after stop, late sockets and rooms mean nothing, and a new session is clos
 test('a safe message stays saved if its error is sent only after stop', async () => {
   const [inner, lookup] = [memoryAccountsStore<string>(), Promise.withResolvers<void>()];
   const error = { type: 'message.accepted', message: 'error', from: 'juliet', messageType: 'error' } as const;
-  const { accounts, logIn, write, wait } = await startProcess(
-    { ...inner, append: () => [false] },
+  const { accounts, logIn, wait } = await startProcess(
+    inner,
     {
       perform: (_, { type }): unknown => type === 'return' && lookup.promise.then(() => accounts.send('romeo', error)),
     },
   );
   logIn('phone');
-  write('1');
+  accounts.send('juliet', { type: 'message.accepted', message: '1', from: 'romeo', resource: 'phone' });
   await accounts.stop();
   lookup.resolve();
   await wait(1);
-  await startProcess(inner);
-  expect(await storedIn(inner)).toEqual(['1']);
+  expect((await startProcess(inner)).returned).toEqual(['1']);
 });
 
 test.for([
@@ -78,7 +77,7 @@ async function deployment(isAsync: boolean) {
   const inner: Store = sqliteAccountsStore(database);
   const slow: Store = {
     ...inner,
-    append: (...all) => later(async () => inner.append(...all)),
+    saveLedger: (...all) => later(async () => inner.saveLedger(...all)),
     save: (...all) => later(() => inner.save(...all)),
   };
   const romeo: string[] = [];

@@ -2,9 +2,10 @@
 import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
 import { memoryAccountsStore, sqliteAccountsStore } from '../../../machines/index.ts';
-import type { AccountsStore, SequenceRange, SqlAccountsStoreOptions } from '../../../machines/index.ts';
+import type { AccountsStore, LedgerChange, SequenceRange, SqlAccountsStoreOptions } from '../../../machines/index.ts';
 import { checkAccountsStore } from '../../../properties/conformance/store/accounts-contract.ts';
-import { expectLimits, expectRepetitions } from './limits.ts';
+import { expectLimits } from './limits.ts';
+import { firstChange, storedIn } from './process.ts';
 
 type Store = AccountsStore<string>;
 const sqlite = (options?: SqlAccountsStoreOptions): Store => sqliteAccountsStore(new DatabaseSync(':memory:'), options);
@@ -19,29 +20,38 @@ test.for([
 ] as const)('the store in %s keeps the contract and its limits', async ([, open]) => {
   expect(await checkAccountsStore(open)).toEqual([]);
   await expectLimits(open);
-  await expectRepetitions(open);
 });
 
+/** Changes what `saveLedger` is given. */
+const saving =
+  (parts: (change: LedgerChange<string>, present: string | undefined) => Partial<LedgerChange<string>>) =>
+  (right: Store): Partial<Store> => ({
+    async saveLedger(user, change) {
+      const present = (await right.loadLedger(user))?.revision;
+      return right.saveLedger(user, { ...change, ...parts(change, present) });
+    },
+  });
+
 test.for<[string, (right: Store) => Partial<Store>, string]>([
-  ['sets nothing aside', () => ({ setAside() {} }), 'setAside adds'],
+  ['takes any revision', saving((_, previous) => ({ previous })), 'any revision but'],
   [
-    'sets too much aside',
-    (right) => ({ setAside: (user, all, name) => right.setAside(user, fromStart(all), name) }),
-    'setAside adds',
+    'checks the revision before its transaction',
+    (right) => ({
+      async saveLedger(user, change) {
+        if ((await right.loadLedger(user))?.revision !== change.previous) return false;
+        return right.saveLedger(user, { ...change, previous: (right.loadLedger(user) as typeof change.ledger)?.revision });
+      },
+    }),
+    'of several changes',
   ],
-  [
-    'deletes too much',
-    (right) => ({ delete: (user, all) => right.delete(user, fromStart(all)) }),
-    'exactly the ranges',
-  ],
-  [
-    'deletes one range',
-    (right) => ({ delete: (user, all) => right.delete(user, all.slice(0, 1)) }),
-    'exactly the ranges',
-  ],
-  ['refuses what is safe', (right) => ({ append: (user, messages) => right.append(user, messages) }), 'ignoresLimit'],
-  ['answers nothing', (right) => ({ append: (...all) => void right.append(...all) as never }), 'answers true'],
-  ['ignores `after`', (right) => ({ load: (user, _, limit) => right.load(user, 0, limit) }), 'load gives'],
+  ['deletes too much', saving(({ removed }) => ({ removed: fromStart(removed) })), 'exactly the removed'],
+  ['deletes one range', saving(({ removed }) => ({ removed: removed.slice(0, 1) })), 'exactly the removed'],
+  ['deletes what is to expire', saving(({ expiring }) => ({ removed: expiring })), 'stay for now'],
+  ['forgets the names', saving(({ ledger }) => ({ ledger: ledger && { ...ledger, had: [] } })), 'a ledger comes back'],
+  ['deletes no ledger', saving(({ ledger = firstChange().ledger }) => ({ ledger })), 'without a ledger'],
+  ['answers nothing', (right) => ({ saveLedger: (...all) => void right.saveLedger(...all) as never }), 'answers true'],
+  ['reads too much', (right) => ({ readTexts: (user, all) => right.readTexts(user, fromStart(all)) }), 'readTexts gives'],
+  ['has only the methods of 0.10.0', () => ({ loadLedger: undefined as never }), 'a new store'],
   ['saves nothing', () => ({ save() {} }), 'save adds'],
 ])('a store that %s is refuted', async ([, change, rule]) => {
   const failures = await checkAccountsStore(() => {
@@ -51,19 +61,10 @@ test.for<[string, (right: Store) => Partial<Store>, string]>([
   expect(failures.map((each) => each.rule).join()).toContain(rule);
 });
 
-test('a store that uses sequences again is refuted', async () => {
-  const failures = await checkAccountsStore(() => {
-    const database = new DatabaseSync(':memory:');
-    database.exec('CREATE TABLE waystate_stored (sequence INTEGER PRIMARY KEY, user, message, had, expires)');
-    return sqliteAccountsStore(database);
-  });
-  expect(failures.map(({ rule }) => rule)).toEqual([expect.stringContaining('no sequence comes twice')]);
-});
-
-test('a failed append leaves nothing in SQLite, and bad options are named', async () => {
+test('a failed save leaves nothing in SQLite, and bad options are named', async () => {
   const store = sqlite();
-  await expect(store.append('juliet', [{ message: 'a' }, { message: 1n as never }])).rejects.toThrow(TypeError);
-  expect(store.load('juliet', 0, 9)).toEqual([]);
+  await expect(store.saveLedger('juliet', firstChange('a', 1n as never))).rejects.toThrow(TypeError);
+  expect([store.loadLedger('juliet'), await storedIn(store)]).toEqual([undefined, []]);
   expect(() => sqlite({ tablePrefix: 'a b' })).toThrow('tablePrefix');
   expect(() => sqliteAccountsStore('chat.db' as never)).toThrow('open database');
 });

@@ -28,7 +28,7 @@ export async function startAccounts({ createAccounts }: Machines, store: Account
     events.forEach((each) => accounts.send(user, each));
   const writtenTo = (user: string) =>
     effects.flatMap((each) => (each.user === user && each.type === 'write' ? each.message : []));
-  return { send, writtenTo, effects, errors };
+  return { send, stop: () => accounts.stop(), writtenTo, effects, errors };
 }
 
 export async function startStanzaHost({ createStanzaHost }: Machines, store: AccountsStore<StoredStanza>, now: number) {
@@ -59,5 +59,5 @@ export async function startStanzaHost({ createStanzaHost }: Machines, store: Acc
     for (const xml of [`<iq type="set" id="bind">${bind}</iq>`, ...elements]) client.receive(parse(xml));
     return messages;
   }
-  return { logIn, routed, errors };
+  return { logIn, stop: () => host.stop(), routed, errors };
 }

@@ -2,6 +2,7 @@
  *  sockets and clock are simulated. Not here: real ones (test/system/package/machines.long.test.ts). @module */
 import { expect, test } from 'vitest';
 import { hearsPresence } from '../../../machines/index.ts';
+import type { SequenceRange, StoredLedger } from '../../../machines/index.ts';
 import { checkServer, serverTheoremsWith } from '../../../properties/index.ts';
 import { serverOf } from './xmpp-server/adapter.ts';
 import { repeating, sending, skipping, storing, withSettings } from '../../src/account-host/stanzas/faults.ts';
@@ -65,45 +66,47 @@ test.each([
   expect(faults.join()).toMatch(fault);
 });
 
+/** A server whose store loads another ledger than it has saved. */
+const loading = (change: (ledger: StoredLedger) => Partial<StoredLedger>) =>
+  storing((store) => ({
+    async loadLedger(user) {
+      const ledger = await store.loadLedger(user);
+      return ledger && { ...ledger, ...change(ledger) };
+    },
+  }));
+
+const fromStart = (ranges: readonly SequenceRange[]) => ranges.slice(-1).map(({ upTo }) => ({ after: 0, upTo }));
+
 test.each([
-  ['sets nothing aside', serverOf(storing(() => ({ setAside() {} }))), /once more/],
+  [
+    'sets nothing aside',
+    serverOf(loading(({ open, aside }) => ({ open: [...open, ...aside], aside: [], had: [] }))),
+    /once more/,
+  ],
   [
     'ignores where ranges begin',
-    serverOf(
-      storing((store) => ({
-        setAside: (user, all, name) =>
-          store.setAside(
-            user,
-            all.map(({ upTo }) => ({ after: 0, upTo })),
-            name,
-          ),
-      })),
-    ),
+    serverOf(loading(({ had }) => ({ had: had.map(([name, ranges]) => [name, fromStart(ranges)]) }))),
     /does not get message 1/,
   ],
   [
     'deletes all',
-    serverOf(storing((store) => ({ delete: (user) => store.delete(user, [{ after: 0, upTo: 1e9 }]) }))),
+    serverOf(
+      storing((store) => ({
+        saveLedger: (user, change) =>
+          store.saveLedger(user, { ...change, removed: change.removed.map(() => ({ after: 0, upTo: 1e9 })) }),
+      })),
+    ),
     /no client has heard/,
   ],
-  [
-    'uses sequences again',
-    serverOf(undefined, 'CREATE TABLE stored (sequence INTEGER PRIMARY KEY, user, message, had, expires)'),
-    /no client has heard/,
-  ],
+  ['forgets what is open', serverOf(loading(() => ({ open: [] }))), /no client has heard/],
 ])('a store that %s is refuted', async (_, wrong, fault) => {
   const { failures } = await checkServer(wrong, { runs: 1, seed: 1, only: ['stored messages'] });
   expect(failures.map(({ failure }) => failure?.fault).join()).toMatch(fault);
 });
 
 test('a server whose bot reads old messages again under a new name is refuted', async () => {
-  let resource = '';
-  const noting = sending((event) => (event.type === 'resource.bound' && (resource = event.resource), event));
-  const wrong = serverOf(({ store, ...options }) => {
-    const load: typeof store.load = async (...range) =>
-      (await store.load(...range)).map((row) => (row.had?.includes(resource) ? row : { ...row, had: undefined }));
-    return noting({ ...options, store: { ...store, load } });
-  });
+  // The ledger shows each name what only that name has had, so the rest seems unreceived.
+  const wrong = serverOf(loading(({ open, aside }) => ({ open: [...open, ...aside], aside: [] })));
   const { failures } = await checkServer(wrong, { runs: 1, seed: 1, only: ['stored messages'] });
   expect(failures.map(({ failure }) => failure?.fault)).toEqual([
     'juliet@localhost/b logs in without presence, and gets message 1, which juliet@localhost/a has had',

@@ -69,7 +69,7 @@ export const refuted: [string, 'first' | 'second', MakeAccounts, RegExp][] = [
     skipping(({ type }, { state }) => type === 'write' && !hearsPresence(state!)),
     /^arrivals/,
   ],
-  ['stores nothing', 'first', storing(() => ({ append: (_, messages) => messages.map(() => true) })), /^arrivals/],
+  ['stores nothing', 'first', storing(() => ({ saveLedger: () => true })), /^arrivals/],
   [
     'resends what is acknowledged',
     'first',

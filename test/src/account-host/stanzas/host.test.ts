@@ -9,6 +9,7 @@ import type { StanzaHostOptions } from '../../../../machines/index.ts';
 import { SM } from '../../../../src/account-host/stanzas/xml.ts';
 import { StanzaHostWorld } from '../../../support/world/stanza-host.ts';
 import type { StanzaHostWorldOptions } from '../../../support/world/stanza-host.ts';
+import { firstChange } from '../process.ts';
 import { MUC, ROOM, chat, join, never, start, summaryOf } from './clients.ts';
 
 describe('callbacks', () => {
@@ -219,7 +220,7 @@ describe('after a crash', () => {
 test('a message that 0.9.0 has stored with a broken namespace comes without that element', async () => {
   const { world, connect } = await start();
   const xml = chat('juliet@localhost', 1).replace('</body>', '</body><x xmlns="urn:example" xmlns:p=""/>');
-  await sqliteAccountsStore(world.database).append('juliet@localhost', [{ message: { xml, acceptedAt: 0 } }]);
+  await sqliteAccountsStore(world.database).saveLedger('juliet@localhost', firstChange({ xml, acceptedAt: 0 }));
   const { texts } = await connect('juliet', '<presence/>');
   expect(texts.at(-1)).toMatch(/ id="1".*><body>Good night<\/body><delay [^>]*><\/message>$/);
 });

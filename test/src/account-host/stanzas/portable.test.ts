@@ -2,6 +2,7 @@
  *  those are (test/src/core/xml/portable.test.ts). @module */
 import { describe, expect, test } from 'vitest';
 import { sqliteAccountsStore } from '../../../../machines/index.ts';
+import { firstChange } from '../process.ts';
 import { chat, start } from './clients.ts';
 
 describe.each(['<ሀ xmlns="urn:a"/>', '<x xmlns="urn:{1}"/>'])('%s', (odd) => {
@@ -17,7 +18,7 @@ describe.each(['<ሀ xmlns="urn:a"/>', '<x xmlns="urn:{1}"/>'])('%s', (odd) => {
 
   test('is left out of a message that an earlier release has stored', async () => {
     const { world, connect } = await start();
-    await sqliteAccountsStore(world.database).append('juliet@localhost', [{ message: { xml, acceptedAt: 0 } }]);
+    await sqliteAccountsStore(world.database).saveLedger('juliet@localhost', firstChange({ xml, acceptedAt: 0 }));
     expect((await connect('juliet', '<presence/>')).texts.at(-1)).toContain(rest);
   });
 
@@ -31,7 +32,7 @@ describe.each(['<ሀ xmlns="urn:a"/>', '<x xmlns="urn:{1}"/>'])('%s', (odd) => {
 test('no named entity is sent, in a stored message or a live one', async () => {
   const { world, connect } = await start();
   const xml = chat('juliet@localhost', '&quot;&gt;').replace('Good night', '&lt;&amp;&gt;]]&gt;');
-  await sqliteAccountsStore(world.database).append('juliet@localhost', [{ message: { xml, acceptedAt: 0 } }]);
+  await sqliteAccountsStore(world.database).saveLedger('juliet@localhost', firstChange({ xml, acceptedAt: 0 }));
   const juliet = await connect('juliet', '<presence/>');
   await connect('romeo', xml);
   const sent = expect.stringMatching(/ id="&#34;&#62;".*<body>&#60;&#38;>]]&#62;<\/body>/);
