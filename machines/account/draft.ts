@@ -19,6 +19,7 @@ import { SAVE_RETRY } from './requests.ts';
 import { restart } from './restart.ts';
 import { saveLog } from './saved-log.ts';
 import { save } from './saved.ts';
+import { upgrade } from './upgrade.ts';
 import { checkEvent } from './validation.ts';
 
 type EventOf<Type> = Extract<AccountEvent, { type: Type }>;
@@ -26,6 +27,14 @@ type EventOf<Type> = Extract<AccountEvent, { type: Type }>;
 export class AccountDraft extends EffectCollector {
   /** The log has just been loaded, and has yet to derive what its JSON leaves out. */
   #isRestored = true;
+  /** The messages of a state of format 1, until the first step accepts them. */
+  #upgraded: readonly MessageEntry[] | undefined;
+
+  constructor(state: AccountState) {
+    const [current, entries] = (state as AccountState | undefined)?.version === 1 ? upgrade(state) : [state];
+    super(current);
+    this.#upgraded = entries;
+  }
 
   /** The account holds nothing. */
   get isIdle(): boolean {
@@ -47,8 +56,17 @@ export class AccountDraft extends EffectCollector {
     this.derive();
     checkEvent(event, account.table);
     account.at += 1;
-    if (!this.takeEvent(event)) return void (account.at -= 1);
+    if (this.#upgraded !== undefined) this.#takeFirst(event, this.#upgraded);
+    else if (!this.takeEvent(event)) return void (account.at -= 1);
     return this.finish();
+  }
+
+  /** An upgrade is a restart that no session survives. */
+  #takeFirst(event: AccountEvent, entries: readonly MessageEntry[]): void {
+    this.#upgraded = undefined;
+    restart(this, []);
+    for (const entry of entries) this.#route(entry, false);
+    if (event.type !== 'server.restarted') this.takeEvent(event);
   }
 
   protected derive(): void {
@@ -129,19 +147,25 @@ export class AccountDraft extends EffectCollector {
   }
 
   #accept(event: EventOf<'message.accepted'>): true {
-    const [{ message, from, messageType }, traits, resource] = [event, traitsOf(event), event.resource || undefined];
-    const entry = new MessageEntry(message, traits, sendersOf({ from, type: messageTypeOf(messageType) }), resource);
+    const senders = sendersOf({ from: event.from, type: messageTypeOf(event.messageType) });
+    this.#route(new MessageEntry(event.message, traitsOf(event), senders, event.resource || undefined), true);
+    return true;
+  }
+
+  /** @param isNew otherwise it is too late to return the message for the limit */
+  #route(entry: MessageEntry, isNew: boolean): void {
+    const { message, address, arrival: traits } = entry;
     const sessions = [...this.account.resources.values()].filter((each) => !each.isEnding);
-    const [type, named] = [traits.routingType, sessions.find(({ resourcepart }) => resourcepart === resource)];
-    const reach = resource === undefined ? whetherToBare(type, sessions) : whetherToFull(type, named, sessions);
+    const [type, named] = [traits.routingType, sessions.find(({ resourcepart }) => resourcepart === address)];
+    const reach = address === undefined ? whetherToBare(type, sessions) : whetherToFull(type, named, sessions);
     if (reach.reach === 'bounce') this.returnToSender(entry);
     else if (reach.reach === 'drop') this.effects.push({ type: 'drop', message, rule: reach.rule });
     else if (reach.reach === 'store' && !traits.isStorable) this.dropUnstorable(message);
     else {
+      entry.isUncounted = isNew && reach.reach === 'store' && this.requests.offset === undefined;
       const bounce = (isTaken: unknown): unknown => isTaken === false && this.returnToSender(entry);
       noteLog(this, this.account, { type: 'message.accepted', entry, reach }, bounce);
     }
-    return true;
   }
 
   #receive({ session: id, upTo }: EventOf<'messages.received'>): boolean {

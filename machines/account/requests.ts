@@ -9,13 +9,10 @@ import { STORE_RETRY_MS } from '../resource/clock.ts';
 import type { AccountEffect, AccountEvent } from './api.ts';
 import type { EffectCollector } from './host.ts';
 import { mergeLedger, shiftLedger, shiftRanges } from './positions.ts';
-import { MessageEntry } from './records.ts';
+import { MessageEntry, fromStore } from './records.ts';
 
 export type StoreRequest<Message = unknown> = Extract<AccountEffect<Message>, { request: number }>;
 export type Answer<Message = unknown> = Extract<AccountEvent<Message>, { request: number }>;
-
-/** The store doesn't say who has sent a message, so those that come back from it share one order. */
-const fromStore = { senders: [''], traits: { isStorable: true, isForTheMoment: false, routingType: 'chat' } } as const;
 
 /** The pause after a save has failed for now. */
 export const SAVE_RETRY = 'writeRetry log';
@@ -109,13 +106,14 @@ export class LogRequests {
     if (isSaveDue) this.saveAgain();
   }
 
-  /** Returns the newest messages that no session holds, as far as the ledger shows them to be beyond the limit. */
+  /** Returns the newest of the messages that have come meanwhile, as far as they are beyond the limit. */
   #returnSurplus(): void {
     const { needs, held, unsaved, ports } = this.#log;
+    const uncounted = ([...unsaved] as MessageEntry[]).filter(({ isUncounted }) => isUncounted);
+    for (const entry of uncounted) entry.isUncounted = false;
     const surplus = needs.open.size - held - ports.limits.waiting;
-    if (surplus <= 0) return;
-    const waiting = [...unsaved].filter(({ position, copies }) => needs.isOpen(position) && copies.length === 0);
-    for (const entry of waiting.sort((one, other) => one.position - other.position).slice(-surplus)) {
+    const waiting = uncounted.filter(({ position, copies }) => needs.isOpen(position) && copies.length === 0);
+    for (const entry of surplus > 0 ? waiting.slice(-surplus) : []) {
       needs.advance(entry.position, { type: 'sessions.gone' });
       ports.returnToSender(entry);
     }

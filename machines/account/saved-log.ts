@@ -20,6 +20,7 @@ type SavedCopy = Pick<Copy, 'stage' | 'reason' | 'repeats' | 'isSpare' | 'isFina
 
 interface SavedEntry extends Pick<MessageEntry, 'message' | 'position' | 'arrival' | 'senders' | 'text' | 'isReceived'> {
   readonly address?: string;
+  readonly isUncounted?: true;
   /** The ledger's ranges don't say this of a message that is never stored. */
   readonly isOpen: boolean;
   readonly copies: readonly SavedCopy[];
@@ -42,11 +43,11 @@ interface SavedLog {
   readonly texts: unknown;
   readonly storedUpTo: number;
   readonly page: Ranges;
-  readonly lasting: Ranges;
   readonly readers: readonly SavedReader[];
   readonly offset?: number;
   readonly reading?: Ranges;
-  readonly saving?: { readonly positions: readonly number[]; readonly lasting: Ranges };
+  /** The positions of the texts that are being saved. */
+  readonly saving?: readonly number[];
 }
 
 export interface SavedInbox {
@@ -62,7 +63,6 @@ export const unloadedLog: SavedLog = {
   texts: stepTexts.initial.value,
   storedUpTo: unloadedLedger.head,
   page: [],
-  lasting: [],
   readers: [],
 };
 
@@ -70,7 +70,7 @@ const idOf = ({ session }: Reader): string => (session as SessionRecord).id;
 const positionOf = ({ position }: Entry | Copy): number => position;
 
 export function saveLog(account: AccountRecord, { asked, offset, reading, saving }: LogRequests): SavedInbox {
-  const { needs, ledger, texts, storedUpTo, page, lasting, readers, entries } = account.log;
+  const { needs, ledger, texts, storedUpTo, page, readers, entries } = account.log;
   const { head, open, aside, had, ofRooms } = needs;
   const sets = { open: open.ranges, aside: aside.ranges, events: ofRooms.event.ranges, invitations: [] };
   const inOrder = ([...entries.values()] as MessageEntry[]).sort((one, other) => one.position - other.position);
@@ -83,11 +83,10 @@ export function saveLog(account: AccountRecord, { asked, offset, reading, saving
       texts: texts.value,
       storedUpTo,
       page: page.ranges,
-      lasting: lasting.ranges,
       readers: readers.map(saveReader),
       ...(offset !== undefined && { offset }),
       ...(reading && { reading }),
-      ...(saving && { saving: { positions: saving.entries.map(positionOf), lasting: saving.lasting } }),
+      ...(saving && { saving: saving.entries.map(positionOf).filter((position) => entries.has(position)) }),
     },
   };
 }
@@ -97,7 +96,8 @@ function saveEntry(entry: MessageEntry, isOpen: boolean): SavedEntry {
   const copies = entry.copies.map(({ reader, stage, reason, repeats, isSpare, isFinal }) => {
     return { session: idOf(reader), stage, reason, repeats, isSpare, isFinal };
   });
-  return { message, position, arrival, senders, ...(address && { address }), text, isReceived, isOpen, copies };
+  const optional = { ...(address && { address }), ...(entry.isUncounted && { isUncounted: true as const }) };
+  return { message, position, arrival, senders, ...optional, text, isReceived, isOpen, copies };
 }
 
 function saveReader(reader: Reader): SavedReader {
@@ -114,11 +114,11 @@ function saveReader(reader: Reader): SavedReader {
 
 /** Gives an account whose sessions are loaded its log. The next `settle` completes that. */
 export function loadLog(state: SavedInbox, account: AccountRecord, ports: Ports, requests: LogRequests): void {
-  const { needs, ledger, texts, storedUpTo, page, lasting, readers, offset, reading, saving } = state.log;
+  const { needs, ledger, texts, storedUpTo, page, readers, offset, reading, saving } = state.log;
   const log = (account.log = new Inbox(ports, needs));
   log.ledger = resolve(stepLedger, { value: ledger, context: stepLedger.initial.context });
   log.texts = resolve(stepTexts, { value: texts, context: stepTexts.initial.context });
-  Object.assign(log, { storedUpTo, page: new RangeSet(page), lasting: new RangeSet(lasting), isChoiceDue: true });
+  Object.assign(log, { storedUpTo, page: new RangeSet(page), isChoiceDue: true });
   const sessionOf = (id: string): SessionRecord => account.sessions.get(id) as SessionRecord;
   log.readers = readers.map(({ session: id }) => {
     const session = sessionOf(id);
@@ -127,13 +127,14 @@ export function loadLog(state: SavedInbox, account: AccountRecord, ports: Ports,
   for (const saved of state.messages) loadEntry(log, saved, (id) => sessionOf(id).reader as Reader);
   for (const saved of readers) loadReader(sessionOf(saved.session), saved);
   for (const { request, type } of state.requests) requests.asked.set(request, type);
-  const entries = saving?.positions.flatMap((position) => log.entries.get(position) ?? []) ?? [];
-  Object.assign(requests, { offset, reading, saving: saving && { entries, lasting: saving.lasting } });
+  const entries = saving?.flatMap((position) => log.entries.get(position) ?? []) ?? [];
+  Object.assign(requests, { offset, reading, saving: saving && { entries, lasting: [] } });
 }
 
 function loadEntry(log: Inbox, saved: SavedEntry, readerOf: (session: string) => Reader): void {
   const { message, position, arrival, senders, address, text, isReceived, isOpen, copies } = saved;
   const entry = Object.assign(new MessageEntry(message, arrival, senders, address), { position, text, isReceived });
+  entry.isUncounted = saved.isUncounted === true;
   log.entries.set(position, entry);
   if (text === 'unsaved') log.unsaved.add(entry);
   if (isOpen) log.needs.restore(position);

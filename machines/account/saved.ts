@@ -8,7 +8,7 @@ import type { AccountSession, AccountState } from './api.ts';
 import { AccountRecord, SessionRecord } from './records.ts';
 import type { SavedInbox } from './saved-log.ts';
 
-const VERSION = 2;
+export const VERSION = 2;
 
 interface SavedSession extends AccountSession {
   readonly delivery: SessionRecord['delivery']['value'];

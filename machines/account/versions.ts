@@ -5,6 +5,7 @@ import { VERSION, plain, saveResource } from '../resource/saved.ts';
 import type { AccountEvent, AccountSession, AccountState } from './api.ts';
 import { AccountDraft } from './draft.ts';
 import type { AccountRecord, SessionRecord } from './records.ts';
+import { VERSION as ACCOUNT_VERSION } from './saved.ts';
 
 /** Up to so many messages, requests and rooms, saving is as cheap as the getters. */
 const SMALL = 16;
@@ -53,7 +54,7 @@ export function commit(before: AccountState, draft: AccountDraft, event: Account
   if (size <= SMALL || length > 2 * size) return draft.toState();
   const log = { base: former?.log.base ?? before, event: copyOf(event), earlier: former?.log, length };
   const version: Version = { log, draft };
-  const state = stateOf(account, savedOf(version), log.base.version);
+  const state = stateOf(account, savedOf(version));
   versions.set(state, version);
   return state;
 }
@@ -74,11 +75,11 @@ function copyOf(event: AccountEvent): AccountEvent {
   return { ...event };
 }
 
-function stateOf(account: AccountRecord, saved: () => AccountState, version: number): AccountState {
+function stateOf(account: AccountRecord, saved: () => AccountState): AccountState {
   const sessions = [...account.sessions.values()].map((session, index) =>
     sessionOf(session, () => saved().sessions[index] as AccountSession),
   );
-  const known = { version, settings: account.settings, sessions };
+  const known = { version: ACCOUNT_VERSION, settings: account.settings, sessions };
   return withGetters(known, ['timers', 'requests', 'messages', 'counts', 'log'], saved);
 }
 

@@ -1,20 +1,53 @@
-/** An `AccountState` that a program has stored with 0.5.0 or later, in the middle of its work, goes on as it did
- *  then. @module */
+/** An `AccountState` that a program has stored with 0.5.0 or later, in the middle of its work, opens with all its
+ *  messages. @module */
 import { readFileSync } from 'node:fs';
-import { isDeepStrictEqual } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { stepAccount } from '../../machines/index.ts';
-import { fatesOf, type Sample } from './data-bb8e8f81/endings.ts';
+import { initialAccount, stepAccount } from '../../machines/index.ts';
+import type { AccountEvent, AccountState } from '../../machines/index.ts';
+import type { Row } from '../../properties/checker/account/store.ts';
+import { EmbeddedAccount } from '../machines/embedded-account.ts';
+import type { Fates } from './data-bb8e8f81/endings.ts';
 
-const messagesIn = (fates: Sample['fates']) => Object.values(fates).map((each) => Object.values(each).flat().sort());
+/** A line of accounts.jsonl.gz in format 1. */
+interface Sample {
+  readonly world: {
+    readonly account: AccountState<string>;
+    readonly stored: Row<string>[];
+    readonly sequence: number;
+    readonly requests: readonly { readonly type: string; readonly message?: string; readonly had?: unknown }[];
+    readonly count: number;
+  };
+  readonly fates: Readonly<Record<string, Fates>>;
+}
+
+/** Opens a sample whose requests were lost, and lets a new client read all. */
+function opened({ account: state, stored, sequence }: Sample['world'], first: AccountEvent<string>): EmbeddedAccount {
+  const account = new EmbeddedAccount({ initialAccount, stepAccount }, {});
+  Object.assign(account, { state, store: stored, sequence });
+  const login: AccountEvent<string>[] = [
+    { type: 'resource.bound', session: 'laptop', resource: 'laptop' },
+    { type: 'presence.available', session: 'laptop' },
+  ];
+  for (const event of [first, ...login]) {
+    account.take(event);
+    account.settle();
+  }
+  return account;
+}
+
+function neededIn({ account, stored }: Sample['world']): ReadonlySet<string> {
+  const { messages, requests } = account as unknown as {
+    readonly messages: readonly { message: string; traits: { isStorable: boolean }; state: { value: string } }[];
+    readonly requests: readonly { message?: string }[];
+  };
+  const inMemory = messages.filter(({ traits, state }) => traits.isStorable && state.value !== 'received');
+  return new Set([...inMemory, ...stored, ...requests].flatMap(({ message }) => message ?? []));
+}
 
 describe.each(['data-bb8e8f81', 'data-fe710d23', 'data-57bea4d0', 'data-1eae53bf', 'data-38a344e1'])('%s', (folder) => {
   const text = gunzipSync(readFileSync(new URL(`${folder}/accounts.jsonl.gz`, import.meta.url))).toString();
   const samples = text.split('\n').map((line) => JSON.parse(line) as Sample);
-  // The requests under way were made by that release, whose removals had `upTo`.
-  for (const request of samples.flatMap(({ world }) => world.requests))
-    if ('upTo' in request) Object.assign(request, { ranges: [{ after: 0, upTo: request.upTo }], ...request });
 
   test('the samples have each request under way, and held, unacknowledged and kept messages', () => {
     const requests = samples.flatMap(({ world }) => world.requests.map(({ type }) => type));
@@ -23,38 +56,42 @@ describe.each(['data-bb8e8f81', 'data-fe710d23', 'data-57bea4d0', 'data-1eae53bf
     expect(parts.filter((part) => !text.includes(part))).toEqual([]);
   });
 
-  test('from each stored state of format 1, every session gets the messages that it got, in their order', () => {
-    let postponed = 0;
+  test('from each state of format 1, the next client gets each message once, in the order that it did', () => {
     for (const { world, fates } of samples) {
       expect(world.account.version).toBe(1);
-      const today = fatesOf(stepAccount, world);
-      if ('storeRanges' in world.account.settings || isDeepStrictEqual(today, fates))
-        expect(today, JSON.stringify(world)).toEqual(fates);
-      else {
-        // A new name without presence passes over what another has had (DESIGN D19), and the next login gets it.
-        expect(messagesIn(today), JSON.stringify(world)).toEqual(messagesIn(fates));
-        postponed += 1;
-      }
+      const account = opened(world, { type: 'server.restarted' });
+      const [read, why] = [account.written('laptop'), JSON.stringify(world)];
+      const { [`desk${world.count + 1}`]: all = [], returned = [] } = fates['its sessions end'] as Fates;
+      const needed = neededIn(world);
+      // The oldest states lack the text of a message that a client has had, while the store is asked to set it aside.
+      const lacking = world.requests.flatMap(({ message = '', had }) => (had && !needed.has(message) ? message : []));
+      const readThen = all.filter((each) => !lacking.includes(each));
+      expect(read.toSorted(), why).toEqual([...needed].filter((each) => !returned.includes(each)).sort());
+      expect([read.filter((each) => readThen.includes(each)), account.returned], why).toEqual([readThen, returned]);
     }
-    expect(postponed).toBe(1);
   });
 
-  test('a state without a window gets one, and its removals have no `upTo` that a store could follow', () => {
-    const idle = samples.find(({ world: { account } }) => !('window' in account.settings) && !account.sessions[1]);
-    let state = idle!.world.account;
-    const take = (event: object) => {
-      const step = stepAccount(state, { session: 'new', ...event } as never);
-      state = step.state as typeof state;
-      return step.effects;
-    };
-    for (const type of ['server.restarted', 'resource.bound', 'acks.enabled', 'presence.available'])
-      take({ type, resource: 'new', priority: 0 });
-    for (const { request } of state.requests.slice(0, -1)) take({ type: 'store.done', request });
-    const messages = [{ sequence: 7, message: 'stored' }];
-    take({ type: 'store.loaded', request: state.requests.at(-1)?.request, messages, more: false });
-    const burst = Array.from({ length: 300 }, () => take({ type: 'message.accepted', message: 'm', from: 'romeo' }));
-    expect(burst.flat().filter(({ type }) => type === 'write')).toHaveLength(99);
-    const removal = take({ type: 'messages.received', upTo: 1 }).find(({ type }) => type === 'delete');
-    expect(removal).toEqual({ type: 'delete', request: expect.any(Number), ranges: [{ after: 0, upTo: 7 }] });
+  test('any first event ends the sessions, which leave their rooms, and gives a state of format 2', () => {
+    for (const { world } of samples) {
+      const account = opened(world, { type: 'timer.expired', timer: 'none' });
+      account.take({ type: 'stream.ended', session: 'laptop' });
+      account.settle();
+      for (let timer; (timer = account.state.timers[0]?.timer); account.settle())
+        account.take({ type: 'timer.expired', timer });
+      const open = world.account.sessions.filter(({ state }) => state.route.value !== 'closed');
+      const closed = account.effects.flatMap((effect) => (effect.type === 'closeRoute' ? effect.session : []));
+      expect(closed.sort()).toEqual([...open.map(({ session }) => session), 'laptop'].sort());
+      expect([account.isIdle, account.store, account.state.version]).toEqual([true, [], 2]);
+    }
+  });
+
+  test('the limit returns no message of such a state', () => {
+    const { world } = samples.find((each) => each.world.requests.some(({ type }) => type === 'store')) as Sample;
+    const stored = Array.from({ length: 1_000 }, (_, index) => ({ sequence: index + 1, message: `old ${index}` }));
+    const account = new EmbeddedAccount({ initialAccount, stepAccount }, {});
+    Object.assign(account, { state: world.account, store: stored, sequence: 1_000 });
+    account.take({ type: 'server.restarted' });
+    account.settle();
+    expect([account.returned, account.store.length]).toEqual([[], 1_001]);
   });
 });
