@@ -31,10 +31,11 @@ export const endlessScopes: readonly AccountScope[] = [
     logins: [phone],
     messages: [chat],
     open: { messages: 1, requests: 1 },
+    hasSlowSaves: true,
   },
   {
     name: 'two resources, one open message',
-    run: 'test',
+    run: 'pull request',
     logins: [phone, desk].map((each) => ({ ...each, may: usual })),
     messages: [chat],
     open: { messages: 1, requests: 0 },

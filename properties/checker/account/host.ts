@@ -1,22 +1,19 @@
 /** The host of an explored account during one move: it hands events to the step, and carries out the effects in a copy
  *  of the world. Not here: which moves there are (options.ts), what must hold (judge.ts, goodbyes.ts). @module */
-import type { LogAccountEffect } from '../../../machines/account/log-api.ts';
 import type { AccountEffect, AccountEvent, AccountStep } from '../../../machines/index.ts';
 import type { Ranges } from '../../../machines/inbox/ranges.ts';
 import { GoodbyeJudge } from './goodbyes.ts';
 import { Judge } from './judge.ts';
 import type { Verdict } from './judge.ts';
-import { awaitedCountOf, followLogin, loseUnconfirmed, noteYetToRead } from './login.ts';
+import { followLogin, loseUnconfirmed } from './login.ts';
 import { GARDEN, stepRoom } from './room.ts';
 import type { Answer } from './room.ts';
 import { actions } from './scope.ts';
 import type { AccountScope, Action, Login, Message } from './scope.ts';
 import type { ServerEvent } from './server-step.ts';
-import { stepStore } from './store.ts';
+import { isWithin, stepStore } from './store.ts';
 import type { StoreRequest } from './store.ts';
 import {
-  awaitedBy,
-  canAnswer,
   hasReceived,
   isAvailable,
   isCongested,
@@ -41,10 +38,12 @@ export type Step = (event: AccountEvent<number>) => Omit<AccountStep<number>, 's
 /** More requests and waits than any scope or walk needs. An account that goes beyond them would go on for ever. */
 const ENDLESS = 600;
 
+const SAVE_DELAY = 'saveDelay log';
+
 /** What the judges know of an event, and the account doesn't. */
 interface Occasion {
-  /** The message that the store has just refused. */
-  readonly unstored?: number;
+  /** The store has just failed for good to load or to save the ledger. */
+  readonly isRefusal?: boolean;
   readonly answer?: Answer;
 }
 
@@ -180,8 +179,8 @@ export class Host {
 
   /** Whether a message is owed, and neither written nor in the store. */
   #isHeld(number: number): boolean {
-    const { clients, requests, store } = this.world;
-    const isStored = [...store.rows, ...requests].some((each) => 'message' in each && each.message === number);
+    const { clients, store } = this.world;
+    const isStored = store.rows.some(({ message }) => message === number);
     return !isStored && !clients.some(({ written }) => written.includes(number)) && this.judge.isOwed(number);
   }
 
@@ -198,7 +197,7 @@ export class Host {
   /** Such a socket closes, and gives that back. */
   closeSocket(session: string): void {
     this.#client(session).socket = 'open';
-    this.#take({ type: 'socket.lost', subject: 'session', session });
+    this.#take({ type: 'socket.lost', session });
   }
 
   /** Any other socket ends with its stream, and first gives back what it has not confirmed. */
@@ -207,15 +206,15 @@ export class Host {
       client.socket = type === 'socket.drained' ? 'open' : 'full';
     else if (type === 'acks.enabled' || type === 'resumption.enabled') delete client.socket;
     else if (/^(stream|resource)\./.test(type) && owesAck(client) && !lingers(client))
-      this.#take({ type: 'socket.lost', subject: 'session', session: client.session });
+      this.#take({ type: 'socket.lost', session: client.session });
   }
 
   acknowledge(session: string, count: number): void {
     const client = this.#client(session);
     const unheard = client.unheard?.length ?? 0;
-    if (count >= awaitedCountOf(client)) delete client.login;
+    delete client.login;
     this.#receive(client, count);
-    if (client.socket !== undefined) this.#take({ type: 'socket.confirmed', subject: 'session', session, upTo: count });
+    if (client.socket !== undefined) this.#take({ type: 'socket.confirmed', session, upTo: count });
     else this.#take({ type: 'messages.received', session, upTo: unheard + count - (client.forgotten ?? 0) });
   }
 
@@ -235,7 +234,6 @@ export class Host {
 
   /** The store carries out its oldest request. */
   answer(): void {
-    if (awaitedBy(this.world) !== undefined) return this.fail();
     const before = this.world.store;
     const [store, event] = stepStore(before, this.#nextRequest());
     this.world.store = store;
@@ -243,18 +241,21 @@ export class Host {
     this.#take(event);
   }
 
+  /** Ends the delay of a save, and lets the store answer it, unless an earlier request is open. */
+  saveAtOnce(): void {
+    for (let steps = 0; steps <= ENDLESS; steps += 1) {
+      if (this.world.timers.includes(SAVE_DELAY)) this.expire(SAVE_DELAY);
+      else if (this.world.requests[0]?.type === 'saveLedger') this.answer();
+      else return;
+    }
+    throw new Error('the account does not stop saving');
+  }
+
   /** The store fails its oldest request, and stays as it is. */
   fail(isTemporary = false): void {
-    const { world } = this;
-    const failed = this.#nextRequest();
-    world.failures += 1;
-    if (isTemporary) return void this.#take({ type: 'store.failed', request: failed.request, isTemporary });
-    // A message that was to be set aside is delivered already, so nobody hears of this failure.
-    if (failed.type === 'store' && failed.had !== undefined) world.refused = union(world.refused, [failed.message]);
-    this.#take(
-      { type: 'store.failed', request: failed.request },
-      failed.type === 'store' ? { unstored: failed.message } : {},
-    );
+    const { type, request } = this.#nextRequest();
+    this.world.failures += 1;
+    this.#take({ type: 'store.failed', request, isTemporary }, { isRefusal: !isTemporary && type !== 'readTexts' });
   }
 
   expire(timer: string): void {
@@ -304,7 +305,7 @@ export class Host {
       const congested = world.clients.find(isCongested);
       const ended = world.clients.find(lingers);
       const timer = world.timers.find((each) => isShort(each) && !postponed.includes(each));
-      if (canAnswer(world)) this.answer();
+      if (world.requests.length > 0) this.answer();
       else if (world.room.answers.length > 0) this.hearRoom();
       else if (client !== undefined) this.acknowledge(client.session, client.written.length);
       else if (congested !== undefined) this.act(congested.session, 'drains its socket');
@@ -321,13 +322,12 @@ export class Host {
     this.#goodbyes.quiet();
   }
 
-  #take(told: ServerEvent, { unstored, answer }: Occasion = {}): readonly AccountEffect<number>[] {
+  #take(told: ServerEvent, { isRefusal = false, answer }: Occasion = {}): readonly AccountEffect<number>[] {
     // Only a scope with sockets has the server's events, and its step takes them.
     const event = told as AccountEvent<number>;
     const [{ world }, { hasSockets = false }] = [this, this.#scope];
     loseUnconfirmed(world);
-    for (const client of true ? world.clients.filter(isInDoubt) : [])
-      client.doubted = client.written.slice(0, client.received);
+    for (const client of world.clients.filter(isInDoubt)) client.doubted = client.written.slice(0, client.received);
     for (const client of world.clients.filter(isEligible)) {
       client.eligibleUpTo = world.accepted;
       if (isAvailable(client)) client.availableUpTo = world.accepted;
@@ -343,11 +343,13 @@ export class Host {
     this.judge.noteUnattended();
     const { effects, ignored, isIdle } = this.#step(event);
     for (const effect of effects) {
-      this.#perform(effect, event, unstored);
+      this.#perform(effect, event, isRefusal);
       if ('session' in effect) this.#performPresence(this.#client(effect.session), effect, event, answer);
     }
     this.judge.noteUnattended();
     for (const effect of effects) if (effect.type === 'closeRoute') this.judge.closed(effect.session);
+    for (const { ledger, texts } of effects.filter((effect) => effect.type === 'saveLedger'))
+      for (const { sequence, message } of texts) if (isWithin(ledger.open, sequence)) this.judge.store(message);
     if ('request' in event) this.#verdict('T12 sound steps', !ignored);
     if (!world.clients.some(isLive) && isQuiet(world)) this.#verdict('T3 nothing lost', isIdle);
     return effects;
@@ -364,13 +366,11 @@ export class Host {
       world.room = stepRoom(world.room, client, type === 'routePresence' && event.type === 'directed.available');
   }
 
-  #perform(effect: LogAccountEffect<number>, event: AccountEvent<number>, unstored: number | undefined): void {
+  #perform(effect: AccountEffect<number>, event: AccountEvent<number>, isRefusal: boolean): void {
     const { world, judge, shown } = this;
     if ('request' in effect) {
       shown.push(`the store is asked to ${wordsOfRequest(effect)}`);
       world.requests = [...world.requests, effect];
-      if (effect.type === 'store') judge.store(effect.message);
-      if (effect.type === 'store' && effect.had === undefined) judge.withhold(effect.message, 'store', event);
     } else if (effect.type === 'write') {
       const client = this.#client(effect.session);
       shown.push(`${client.session} is sent m${effect.message}`);
@@ -383,9 +383,7 @@ export class Host {
       client.priority = priority;
     } else if (effect.type === 'return' || effect.type === 'drop') {
       shown.push(`m${effect.message} is ${effect.type === 'drop' ? 'dropped' : 'returned'}`);
-      const isRefused = effect.message === unstored || (true && event.type === 'store.failed');
-      if (!isRefused) judge.withhold(effect.message, effect.type, event);
-      else this.#verdict('T1.a reach', 'store-failed');
+      judge.withhold(effect.message, effect.type, event, isRefusal);
       world.refused = union(world.refused, [effect.message]);
     } else if (effect.type === 'reportOverflow') {
       shown.push(`${effect.session} is ended, since too much waits for it`);
@@ -397,15 +395,7 @@ export class Host {
   }
 
   #receive(client: Client, count: number): void {
-    const { requests, store, taken } = this.world;
-    // A page in a socket is set aside or deleted as the client's presence was at its write.
-    const isPageKept = requests.some(({ type, awaits }) => type === 'setAside' && awaits?.[0] === client.session);
-    const isKept = (number: number): boolean => isPageKept && store.rows.some(({ message }) => message === number);
-    const received = client.written.slice(client.received, count).filter((number) => !isKept(number));
-    if (isAvailable(client)) {
-      noteYetToRead(this.world, client, received);
-      this.world.taken = union(taken, received);
-    }
+    if (isAvailable(client)) this.world.taken = union(this.world.taken, client.written.slice(client.received, count));
     client.received = count;
   }
 
@@ -427,19 +417,13 @@ export function sessionOf({ clients }: World, resource: string): string {
 }
 
 export function wordsOfRequest(effect: StoreRequest<number>): string {
-  if (effect.type === 'load') return `read from row ${effect.after + 1}`;
-  if (effect.type === 'store')
-    return `keep m${effect.message}${effect.had ? ` as had by ${effect.had.join(' and ')}` : ''}`;
   if (effect.type === 'loadLedger') return 'load the ledger';
   if (effect.type === 'readTexts') return `read ${wordsOfRows(effect.positions)}`;
-  if (effect.type === 'saveLedger') {
-    const { ledger, texts } = effect;
-    const had = ledger.had.map(([name, ranges]) => `, ${wordsOfRows(ranges)} as had by ${name}`);
-    const kept = texts.map(({ message, sequence }) => `, m${message} in row ${sequence}`);
-    return `save ${wordsOfRows(ledger.open)} as open${[...had, ...kept].join('')}`;
-  }
-  const rows = wordsOfRows(effect.ranges);
-  return effect.type === 'delete' ? `delete ${rows}` : `mark ${rows} as had by ${effect.resource}`;
+  const { ledger, texts } = effect;
+  const names = ledger.had.toSorted(([one], [other]) => (one < other ? -1 : 1));
+  const had = names.map(([name, ranges]) => `, ${wordsOfRows(ranges)} as had by ${name}`);
+  const kept = texts.map(({ message, sequence }) => `, m${message} in row ${sequence}`);
+  return `save ${wordsOfRows(ledger.open)} as open${[...had, ...kept].join('')}`;
 }
 
 const wordsOfRows = (ranges: Ranges): string =>

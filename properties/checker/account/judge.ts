@@ -9,12 +9,14 @@ import type { ServerEvent } from './server-step.ts';
 import {
   hasReceived,
   isAvailable,
+  isCongested,
   isEligible,
   isInDoubt,
   isLive,
   isOpen,
   isRequeued,
   lingers,
+  owesAck,
   union,
   upTo,
 } from './world.ts';
@@ -23,9 +25,9 @@ import type { Client, World } from './world.ts';
 /** What holds with any store. */
 export const commonStatements = {
   'T1.a reach':
-    'A message is stored for an absent user, returned or dropped only while no session can take it, whatever presence '
-    + 'the sessions have sent, or when the store has refused it. One that is never stored ends with the session '
-    + 'that it names (RFC 6121 §8.5).',
+    'A message is stored unwritten, returned or dropped only while no session can take it, whatever presence the '
+    + 'sessions have sent, or while it waits for the store, a login or a receipt. One that is never stored ends with '
+    + 'the session that it names (RFC 6121 §8.5).',
   'T1.a address':
     'A message is written only to a session that it names, or, if it may go to the bare JID, to one that has not been '
     + 'opted out ever since it came. A session that has ended gets none (RFC 6121 §8.5).',
@@ -40,8 +42,9 @@ export const commonStatements = {
     'A message that only clients without available presence have received goes to the first available one, unless it '
     + 'names its receiver, or the store has refused it (DESIGN D10).',
   'T3 true receipts':
-    'The store deletes only what an available client or the named one has received, and notes only resources that have '
-    + 'received a message, or were sent it during their login (DESIGN D20, D22).',
+    'The store deletes only what an available client or the named one has received, or what was returned since only '
+    + 'the named one may have it. It notes only resources that have received a message, or were sent it during their '
+    + 'login (DESIGN D20, D22).',
   'T3 receipts last':
     'What a session has received goes to no later login of its name; if it was available, to no later login at all. '
     + 'A failure of the store may repeat it (DESIGN D20).',
@@ -61,13 +64,14 @@ export const socketlessStatements = {
     + 'returned, or an available client or the named one has received it (DESIGN D7, D10).',
   'T3 a name goes on':
     'A client whose name has had a kept message in an earlier session goes on to the end of the store, also without '
-    + 'presence, unless it opts out or the store fails (DESIGN D19).',
+    + 'presence, unless it opts out or the store fails. A message may wait for the detached session that it names '
+    + '(DESIGN D19).',
 } as const;
 
 export type Statement =
   keyof typeof commonStatements | keyof typeof socketlessStatements | keyof typeof goodbyeStatements;
 
-/** What is allowed beyond that where the inbox is a log (DESIGN D33). */
+/** What only this judge allows (DESIGN D33). */
 export type LogAllowance =
   /** A message that is never stored ends at its first receipt, also if that was a login's which has failed. */
   | 'ended-at-receipt'
@@ -77,6 +81,8 @@ export type LogAllowance =
   | 'queued-for-another'
   /** A message is repeated for another resourcepart, since a login that had it too has lost its line. */
   | 'shared'
+  /** A message for an absent user is returned, since `offlineLimit` others wait. */
+  | 'full'
   /** The store deletes a message whose receipt has just been taken back. The next save has the text again. */
   | 'crash';
 
@@ -140,7 +146,6 @@ export class Judge {
   /** The sessions may have changed. */
   noteUnattended(): void {
     const world = this.#world;
-    if (!true) return;
     const isNamed = (number: number): boolean =>
       world.clients.some((client) => isLive(client) && client.resource === this.#message(number).to);
     const owed = world.clients.some(isEligible) ? [] : upTo(world.accepted).filter((each) => this.isOwed(each));
@@ -151,17 +156,17 @@ export class Judge {
     );
   }
 
-  /** A log also saves the messages that sessions hold, and such a row excuses nothing. */
+  /** The account also saves the messages that sessions hold, and such a row excuses nothing. */
   #isStored(number: number): boolean {
     const { store, stored } = this.#world;
     const row = store.rows.find(({ message }) => message === number);
-    return row !== undefined && (!true || row.had !== undefined || stored.includes(number));
+    return row !== undefined && (row.had !== undefined || stored.includes(number));
   }
 
-  /** Why a log has ended a message that is never stored, although no client has it. */
+  /** Why the account has ended a message that is never stored, although no client has it. */
   #endOf(number: number): LogAllowance | false {
     const { clients, unattended } = this.#world;
-    if (!true || isStorable(this.#message(number))) return false;
+    if (isStorable(this.#message(number))) return false;
     const wasConfirmed = (client: Client): boolean =>
       client.unheard?.includes(number) === true || (isInDoubt(client) && hasReceived(client, number));
     return clients.some(wasConfirmed) ? 'ended-at-receipt' : unattended.includes(number) && 'ended-unattended';
@@ -192,17 +197,9 @@ export class Judge {
       this.#verdict('T1.f once without presence', !before.includes(number) || requeued);
   }
 
-  #whyRepeated(client: Client, number: number): Allowance | LogAllowance | false {
-    if (!true) return this.#isLeft(client, number);
+  #whyRepeated(client: Client, number: number): 'shared' | false {
     const hasHad = this.#receiversOf(number).some(({ resource }) => resource === client.resource);
     return !hasHad && this.#world.clients.some(({ doubted }) => doubted?.includes(number)) && 'shared';
-  }
-
-  /** An early message is set aside before its client hears it. Only that client's next read finds the row to delete. */
-  #isLeft({ resource }: Client, number: number): 'left-aside' | false {
-    const receivers = this.#receiversOf(number);
-    const isLeft = receivers.some(({ yetToRead }) => yetToRead?.includes(number));
-    return isLeft && receivers.every((other) => other.resource !== resource) && 'left-aside';
   }
 
   /** A failed login excuses a message afterwards. All other reasons must have held when it was passed. */
@@ -233,11 +230,10 @@ export class Judge {
     this.#world.bypassed = union(this.#world.bypassed, upTo(number - 1).filter(awaitsNamed));
   }
 
-  /** In a log no message waits for the write of an earlier one to another session. All else is as if that had it. */
+  /** No message waits for the write of an earlier one to another session. All else is as if that had it. */
   #isQueuedForAnother(number: number, client: Client, facts: Lateness): boolean {
     const message = this.#message(number);
-    if (!true || message.to === client.resource || (isAvailable(client) && this.#isStored(number)))
-      return false;
+    if (message.to === client.resource || (isAvailable(client) && this.#isStored(number))) return false;
     const rankOf = ({ priority }: Client): number => priority ?? -0.5;
     const isPreferred = (other: Client): boolean => canTake(other, message) && rankOf(other) > rankOf(client);
     return this.#world.clients.some(isPreferred) && reasonToBeLate({ ...facts, wasWithAnother: true }) !== undefined;
@@ -282,20 +278,26 @@ export class Judge {
     return (isLive(client) || lingers(client)) && isGiven && !hasReceived(client, number);
   }
 
-  /** The store is asked to keep a message. */
+  /** A step has asked the store to keep the text of a message that no client has received. */
   store(number: number): void {
-    const world = this.#world;
-    const stored = [...world.store.rows, ...world.requests].flatMap((each) => ('message' in each ? each.message : []));
-    const isWith = (client: Client, earlier: number): boolean =>
-      this.#holds(client, earlier)
-      || ((client.written.includes(earlier) || earlier <= client.awayUpTo) && !stored.includes(earlier));
-    const isPassed = (earlier: number): boolean => world.clients.some((client) => isWith(client, earlier));
-    world.bypassed = union(world.bypassed, upTo(number - 1).filter(isPassed));
+    const [message, { clients, requests, timers, stored }] = [this.#message(number), this.#world];
+    const takers = clients.filter((client) => (stored.includes(number) ? isEligible(client) : canTake(client, message)));
+    const isWritten = clients.some((client) => (isLive(client) || lingers(client)) && client.written.includes(number));
+    if (takers.length === 0 || isWritten) return this.#verdict('T1.a reach', true);
+    const isWaiting = ({ session, login }: Client): boolean =>
+      login !== undefined || timers.includes(`offlineWait ${session}`);
+    const isBehind = (client: Client): boolean => !isOpen(client) || owesAck(client) || isCongested(client);
+    const isUnderWay = takers.some(isBehind) || requests.some(({ type }) => type === 'readTexts');
+    this.#verdict('T1.a reach', (takers.some(isWaiting) && 'login-wait') || (isUnderWay && 'under-way'));
   }
 
-  /** A message goes to no session, although the store has not refused it. */
-  withhold(number: number, how: 'store' | 'return' | 'drop', cause: ServerEvent): void {
+  /** A message goes to no session.
+   *  @param isRefusal the store has just failed for good to load or to save the ledger */
+  withhold(number: number, how: 'return' | 'drop', cause: ServerEvent, isRefusal: boolean): void {
     const [message, { clients }] = [this.#message(number), this.#world];
+    const isLeftToStore = isStorable(message) && (how === 'return' || message.isReturned === true);
+    if (isLeftToStore && isRefusal && !clients.some(isLive)) return this.#verdict('T1.a reach', 'store-failed');
+    if (isLeftToStore && this.#isBeyondLimit(number)) return this.#verdict('T1.a reach', 'full');
     // A session that is replaced ends before the new one begins (THEOREMS U7).
     const present = cause.type === 'resource.bound' ? clients.slice(0, -1) : clients;
     // A message that ends with the session that it names may be dropped only in its turn, after the next login.
@@ -306,14 +308,19 @@ export class Judge {
     const allowance = isOutdated ? 'named-session' : !takers.some((each) => present.includes(each)) && 'replaced';
     // The store doesn't say which session a message has named.
     const isRequeuedFromStore = !present.some(isEligible) && isRequeued(this.#world, number) && 'requeued';
-    // A restart repeats the requests that the store has not answered.
-    const isRepeated = how === 'store' && cause.type === 'server.restarted' && 'store-failed';
-    this.#verdict(
-      'T1.a reach',
-      takers.length === 0 || allowance || isRepeated || isRequeuedFromStore || this.#endOf(number),
-    );
-    if (isStorable(message) && (how === 'drop' || isForUser(message)))
-      this.#verdict('T3 nothing lost', how === 'store');
+    this.#verdict('T1.a reach', takers.length === 0 || allowance || isRequeuedFromStore || this.#endOf(number));
+    if (isStorable(message) && (how === 'drop' || isForUser(message))) this.#verdict('T3 nothing lost', false);
+  }
+
+  /** A failure may bring back a message that was received. */
+  #isBeyondLimit(number: number): boolean {
+    const { accepted, clients, failures, refused, unattended } = this.#world;
+    const isOpenAgain = (other: number): boolean =>
+      failures > 0 || clients.some(({ doubted }) => doubted?.includes(other));
+    const waiting = upTo(accepted)
+      .filter((other) => other !== number && isStorable(this.#message(other)) && !refused.includes(other))
+      .filter((other) => this.#receiversOf(other).length === 0 || isOpenAgain(other));
+    return unattended.includes(number) && waiting.length >= (this.#scope.settings?.offlineLimit ?? Infinity);
   }
 
   /** Whether a message that is never stored is for one session: it has named that, which may have come while it
@@ -335,11 +342,8 @@ export class Judge {
   /** The store has carried out a request. */
   storeChanged(before: World['store']): void {
     const { rows } = this.#world.store;
-    // A message that a login has requeued is in the inbox again, or has a second row. A log may have saved one that it
-    // returns later.
     for (const { message } of before.rows.filter((each) => !rows.some((row) => row.message === each.message)))
-      if (!true || !this.#world.refused.includes(message))
-        this.#verdict('T3 true receipts', this.#isUsedUp(message) || this.#whyDeleted(message));
+      this.#verdict('T3 true receipts', this.#isUsedUp(message) || this.#whyDeleted(message));
     for (const { message, had } of rows) {
       if (had === undefined) continue;
       const deaf = this.#world.clients.filter(({ unheard }) => unheard?.includes(message));
@@ -349,10 +353,11 @@ export class Judge {
   }
 
   #whyDeleted(number: number): Allowance | LogAllowance | false {
+    if (this.#world.refused.includes(number) && !isForUser(this.#message(number))) return 'named-session';
     if (isRequeued(this.#world, number)) return 'requeued';
     const hasMissed = ({ resource, unheard }: Client): boolean =>
       resource === this.#message(number).to && unheard?.includes(number) === true;
-    return true && this.#world.clients.some(hasMissed) && 'crash';
+    return this.#world.clients.some(hasMissed) && 'crash';
   }
 
   /** Nothing more happens unless a client or a sender acts, or a detached session expires. */
@@ -401,8 +406,11 @@ export class Judge {
       || this.#receiversOf(message).every((client) => client.resource !== this.#message(message).to);
     const hasHadLast = (some: typeof rows): boolean => some.slice(-1).every(hasHad);
     const isFromEarlier = (row: (typeof rows)[number]): boolean => settled.includes(row.message) && hasHad(row);
-    if (rows.slice(0, -1).some((row) => isFromEarlier(row) && !isRequeued(this.#world, row.message)))
-      this.#verdict('T3 a name goes on', hasHadLast(rows) || (hasHadLast(rows.filter(isKept)) && 'requeued'));
+    const isFree = ({ message }: (typeof rows)[number]): boolean =>
+      !this.#world.clients.some((client) => client.phase === 'detached' && client.resource === this.#message(message).to);
+    if (!rows.slice(0, -1).some((row) => isFromEarlier(row) && !isRequeued(this.#world, row.message))) return;
+    const allowance = hasHadLast(rows.filter(isKept)) ? 'requeued' : hasHadLast(rows.filter(isFree)) && 'named-session';
+    this.#verdict('T3 a name goes on', hasHadLast(rows) || allowance);
   }
 
   /** Whether a message needs no further client. The sessions of one resource are one device. */

@@ -1,5 +1,4 @@
 /** What is open at one time in an explored account. That alone bounds a scope without end. @module */
-import type { Saved } from '../../../machines/account/saved.ts';
 import type { AccountState } from '../../../machines/index.ts';
 import { Judge } from './judge.ts';
 import type { AccountScope, OpenBounds } from './scope.ts';
@@ -9,9 +8,10 @@ import type { World } from './world.ts';
 /** How many of the oldest messages are owed to nobody, and have left the account, the store and all streams. */
 export function settledCountOf(scope: AccountScope, world: World, account: AccountState<number>): number {
   const judge = new Judge(scope, world, () => {});
-  const holders = [...account.messages, ...world.store.rows, ...world.requests];
+  const saved = world.requests.flatMap((each) => (each.type === 'saveLedger' ? each.texts : []));
+  const holders = [...account.messages, ...world.store.rows, ...saved];
   const isOpen = (number: number): boolean =>
-    holders.some((each) => 'message' in each && each.message === number)
+    holders.some(({ message }) => message === number)
     || world.clients.some((client) => isLive(client) && client.written.includes(number, client.received))
     || judge.isOwed(number);
   let count = 0;
@@ -20,8 +20,5 @@ export function settledCountOf(scope: AccountScope, world: World, account: Accou
 }
 
 /** Whether clients and senders may begin something new. Otherwise only answers, receipts and timers go on. */
-export const hasCapacity = ({ requests, answers = 0 }: OpenBounds, world: World, account: AccountState): boolean =>
-  world.requests.length <= requests
-  && world.room.answers.length <= answers
-  // Each presence has the store read again, and even an empty page waits for its receipt.
-  && (account as Saved).sessions.every(({ queue }) => queue.filter((each) => 'removal' in each).length <= 1);
+export const hasCapacity = ({ requests, answers = 0 }: OpenBounds, world: World): boolean =>
+  world.requests.length <= requests && world.room.answers.length <= answers;

@@ -5,8 +5,7 @@ import type { Host } from './host.ts';
 import { hasCapacity, settledCountOf } from './open.ts';
 import { actions, wordsOfMessage } from './scope.ts';
 import type { AccountScope, Action, Login, OpenBounds } from './scope.ts';
-import { mayFailForNow } from './store.ts';
-import { canAnswer, isCongested, isFailure, isLive, isOpen, isQuiet } from './world.ts';
+import { isCongested, isFailure, isLive, isOpen, isQuiet } from './world.ts';
 import type { Client, World } from './world.ts';
 
 export type Option = readonly [label: string, play: (host: Host) => void];
@@ -18,11 +17,11 @@ export function* optionsOf(scope: AccountScope, world: World, account: AccountSt
   if (stage !== 'running') return;
   yield* scope.open ? endlessActsOf(scope, scope.open, world, account) : scriptedActsOf(scope, world);
   const [[request], [answer]] = [requests, room.answers];
-  if (request !== undefined && canAnswer(world)) {
+  if (request !== undefined) {
     yield [`the store answers: ${wordsOfRequest(request)}`, (host) => host.answer()];
     if (failures < (scope.failures ?? 0))
       yield [`the store fails to ${wordsOfRequest(request)}`, (host) => host.fail()];
-    if (failures < (scope.failures ?? 0) && mayFailForNow(request) && scope.retries === true)
+    if (failures < (scope.failures ?? 0) && scope.retries === true)
       yield [`the store fails for now to ${wordsOfRequest(request)}`, (host) => host.fail(true)];
   }
   if (answer !== undefined) {
@@ -58,7 +57,7 @@ function* endlessActsOf(
   account: AccountState<number>,
 ): Generator<Option> {
   const [{ logins, messages }, { clients, accepted, store }] = [scope, world];
-  const mayAct = hasCapacity(open, world, account);
+  const mayAct = hasCapacity(open, world);
   for (const client of clients)
     yield* optionsOfClient(client, logins.find(({ resource }) => resource === client.resource) as Login, mayAct);
   if (!mayAct) return;
@@ -66,8 +65,8 @@ function* endlessActsOf(
   if (accepted - settledCountOf(scope, world, account) < open.messages) {
     for (const [kind, message] of messages.entries())
       yield [`m${accepted + 1} comes: ${wordsOfMessage(message)}`, (host) => host.accept(kind)];
-  } else if (isQuiet(world) && store.rows[0]?.had !== undefined) {
-    // Otherwise a user who never sends presence would get no further message.
+  } else if (isQuiet(world) && !clients.some(isLive) && store.rows[0]?.had !== undefined) {
+    // Otherwise a user who never sends presence would get no further message. A loaded ledger would keep the position.
     yield [`the store gives up m${store.rows[0].message}, which was kept for presence`, (host) => host.evict()];
   }
 }

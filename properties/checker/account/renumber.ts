@@ -5,12 +5,11 @@ import type { Saved } from '../../../machines/account/saved.ts';
 import type { AccountState } from '../../../machines/index.ts';
 import { resetCounters } from './counters.ts';
 import { settledCountOf } from './open.ts';
-import { ROW_DISTANCE, countUpTo, renumberAccount } from './renumber-account.ts';
+import { renumberAccount } from './renumber-account.ts';
 import type { Names } from './renumber-account.ts';
 import type { AccountScope } from './scope.ts';
-import { isOfLog } from './store.ts';
 import { isLive, newClient, union } from './world.ts';
-import type { Client, PendingRequest, World } from './world.ts';
+import type { Client, World } from './world.ts';
 
 export function renumber(
   world: World,
@@ -25,16 +24,11 @@ export function renumber(
   const clients = [...merged(shifted.filter((each) => !isPresent(each))), ...present];
   const ids = new Map(clients.map((client, index) => [client.session, idOf(client, clients.slice(index))]));
   const names: Names = {
-    rows: world.store.rows.map(({ sequence }) => sequence),
     message: (number) => number - settled,
     session: (id) => ids.get(id) ?? '',
     timer: (name) => name.replace(/(?<= ).*/, (id) => ids.get(id) ?? id),
   };
-  const rows = world.store.rows.map(({ message, had }, index) => ({
-    sequence: (index + 1) * ROW_DISTANCE,
-    message: names.message(message),
-    had: had?.toSorted(),
-  }));
+  const [next, ofStore] = renumberAccount(account as Saved, world, names);
   const answers = world.room.answers.map((answer) => {
     const isAwaited = present.some(({ session, hasRoute }) => hasRoute && session === answer.session);
     return { ...answer, session: isAwaited ? names.session(answer.session) : '' };
@@ -48,14 +42,15 @@ export function renumber(
     taken: shift(world.taken, settled).sort(),
     bypassed: shift(world.bypassed, settled).sort(),
     withdrawnUpTo: Math.max(0, world.withdrawnUpTo - settled),
-    store: { rows, lastSequence: (rows.length + 1) * ROW_DISTANCE - 1 },
-    requests: world.requests.map((request) => requestOf(request, names)),
+    unattended: shift(world.unattended, settled).sort(),
+    stored: shift(world.stored, settled).sort(),
+    ...ofStore,
     timers: world.timers.map(names.timer).sort(),
     room: { ...world.room, answers },
     choices: 0,
     isOrderly: false,
   };
-  return resetCounters(renumbered, renumberAccount(account as Saved, names) as AccountState<number>);
+  return resetCounters(renumbered, next as AccountState<number>);
 }
 
 /** The newest session of a resource has its name, so that a story calls a client the same throughout. */
@@ -115,17 +110,4 @@ function merged(gone: readonly Client[]): Client[] {
         return { ...one, written, received: written.length, availableUpTo, unstored };
       }),
   );
-}
-
-/** To the store a request means the rows that it covers. */
-function requestOf(request: PendingRequest, { rows, message }: Names): PendingRequest {
-  if (request.type === 'store') return { ...request, message: message(request.message) };
-  if (request.type === 'load') return { ...request, after: countUpTo(rows, request.after) * ROW_DISTANCE };
-  if (isOfLog(request)) throw new Error('The positions of a log are not renumbered.');
-  const given = request.ranges;
-  const ranges = rows.flatMap((row, index) => {
-    const sequence = (index + 1) * ROW_DISTANCE;
-    return given.some(({ after, upTo }) => after < row && row <= upTo) ? { after: sequence - 1, upTo: sequence } : [];
-  });
-  return { ...request, ranges };
 }

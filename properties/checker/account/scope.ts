@@ -25,9 +25,9 @@ export const actions = {
   'is replaced': { type: 'resource.replaced' },
   'loses its stream': { type: 'stream.lost' },
   resumes: { type: 'session.resumed' },
-  'fills its socket': { type: 'socket.congested', subject: 'session' },
-  'drains its socket': { type: 'socket.drained', subject: 'session' },
-  'stops reading': { type: 'socket.blocked', subject: 'session' },
+  'fills its socket': { type: 'socket.congested' },
+  'drains its socket': { type: 'socket.drained' },
+  'stops reading': { type: 'socket.blocked' },
 } as const;
 
 export type Action = keyof typeof actions;
@@ -87,9 +87,11 @@ export interface AccountScope {
   readonly open?: OpenBounds;
   /** A client whose stored messages wait may send requests without a pause from then on. */
   readonly keepsAsking?: true;
+  /** Other moves may come before a save, and before its answer. Otherwise both follow each change at once. */
+  readonly hasSlowSaves?: true;
   /** How many requests the store may fail. */
   readonly failures?: number;
-  /** The host may call a failure to store a message temporary. */
+  /** The host may call a failure of the store temporary. */
   readonly retries?: boolean;
   /** The host forgets the state whenever it is idle. */
   readonly forgets?: boolean;
@@ -119,6 +121,7 @@ export function boundsOf(scope: AccountScope): string {
     ...logins.map(wordsOfLogin),
     `messages: ${messages.map(wordsOfMessage).join(', ') || 'none'}`,
     ...(open ? [`each any number of times; open at one time: ${atOnce.join(', ')}`] : []),
+    ...(scope.hasSlowSaves ? ['a save may come late'] : []),
     ...(keepsAsking ? ['a client may keep asking'] : []),
     ...Object.entries(counts).flatMap(([name, count]) => (count === undefined ? [] : `${name}: ${count}`)),
     ...(forgets === true ? ['an idle state is forgotten'] : []),

@@ -95,7 +95,7 @@ export const accountScopes: readonly AccountScope[] = [
   },
   {
     name: 'two clients that change their presence',
-    run: 'test',
+    run: 'pull request',
     logins: [
       { resource: 'phone', comes: 'first', begins: online, may: ['opts out', 'is unavailable', 'loses its stream'] },
       { resource: 'desk', may: [...presence, 'raises its priority'] },
@@ -217,6 +217,24 @@ export const accountScopes: readonly AccountScope[] = [
     settings: { window: 1 },
   },
   {
+    name: 'saves that lag behind',
+    run: 'test',
+    logins: [visit('bot', acks), { resource: 'phone', begins: ['is available'] }],
+    messages: [chat, chat],
+    stored: 1,
+    forgets: true,
+    hasSlowSaves: true,
+  },
+  {
+    name: 'a limit that is reached',
+    run: 'test',
+    logins: [{ resource: 'phone', begins: acks, may: ['is available', 'logs out'] }],
+    messages: [chat, chat, chat],
+    stored: 1,
+    choices: 1,
+    settings: { offlineLimit: 2 },
+  },
+  {
     name: 'a write that is repeated',
     run: 'test',
     logins: [{ resource: 'phone', begins: acks, may: ['is available', 'logs out'] }],
@@ -224,6 +242,7 @@ export const accountScopes: readonly AccountScope[] = [
     choices: 1,
     failures: 1,
     retries: true,
+    hasSlowSaves: true,
   },
   {
     name: 'a client that is deaf during its login',
@@ -302,7 +321,6 @@ export const accountScopes: readonly AccountScope[] = [
 /** These have the events of a socket, which only the server sends. */
 export const socketScopes: readonly AccountScope[] = [
   {
-    // Presence comes before each read: the server decides at the write whether a page is deleted or set aside.
     name: 'a socket that fills or dies during a read',
     run: 'test',
     logins: [

@@ -1,7 +1,8 @@
 /** `stepAccount` and its world as a system for the explorer. Two states are merged only if their JSON is equal,
  *  apart from counters (counters.ts, renumber.ts). Not here: the moves (options.ts, host.ts). @module */
+import { AccountDraft } from '../../../machines/account/draft.ts';
 import { initialAccount, stepAccount } from '../../../machines/account/step.ts';
-import type { AccountState } from '../../../machines/index.ts';
+import type { AccountEffect, AccountState } from '../../../machines/index.ts';
 import type { Allowance } from '../../support/allowances.ts';
 import type { Move, System } from '../explore.ts';
 import { Numbering } from '../numbering.ts';
@@ -44,6 +45,35 @@ class Fields<T extends object> {
   decode(numbers: Uint32Array): T {
     return Object.fromEntries(this.#names.map((name, index) => [name, this.#values.states[numbers[index] ?? 0]])) as T;
   }
+}
+
+/** The account during one move. `stepAccount` would load and save it for each event, so its draft stands in for it. */
+class MovingAccount {
+  advance: typeof stepAccount<number>;
+  #state: AccountState<number>;
+  #draft: AccountDraft | undefined;
+  readonly #idle: AccountState<number> | undefined;
+
+  /** @param idle replaces each idle state, if it is given */
+  constructor(state: AccountState<number>, advance: typeof stepAccount<number>, idle: AccountState<number> | undefined) {
+    this.#state = state;
+    this.advance = advance;
+    this.#idle = idle;
+  }
+
+  get state(): AccountState<number> {
+    return (this.#draft?.toState() as AccountState<number> | undefined) ?? this.#state;
+  }
+
+  readonly step: Step = (event) => {
+    let taken: ReturnType<Step>;
+    if (this.advance === stepAccount) {
+      const effects = (this.#draft ??= new AccountDraft(this.#state)).step(event);
+      taken = { effects: (effects ?? []) as AccountEffect<number>[], ignored: !effects, isIdle: this.#draft.isIdle };
+    } else ({ state: this.#state, ...taken } = this.advance(this.#state, event));
+    if (taken.isIdle && this.#idle !== undefined) [this.#state, this.#draft] = [this.#idle, undefined];
+    return taken;
+  };
 }
 
 const WORLD_FIELDS = Object.keys(initialWorld).length;
@@ -127,21 +157,18 @@ export class AccountSystem implements System {
       else if (holds) this.witnesses.set(statement, (this.witnesses.get(statement) ?? 0) + 1);
       else broken.add(statement);
     };
-    const step: Step = (event) => {
-      const taken = advance(account, event);
-      account = taken.isIdle && this.#scope.forgets === true ? this.#idle : taken.state;
-      return taken;
-    };
-    const host = new Host(this.#scope, world, step, verdict);
+    const moving = new MovingAccount(account, advance, this.#scope.forgets === true ? this.#idle : undefined);
+    const host = new Host(this.#scope, world, moving.step, verdict);
     let state = this.#over;
     try {
       play(host);
+      if (this.#scope.hasSlowSaves !== true) host.saveAtOnce();
       if (isQuiet(host.world)) host.judgeQuiet();
       // What follows a fault would only show its consequences, and might not end.
       if (broken.size === 0 && host.world.stage !== 'over') {
-        state = this.encode(...this.#reduce(host.world, account, this.#scope), before);
-        advance = this.#step;
-        if (mayRepeat(world, host.world)) new Host(this.#scope, host.world, step, () => {}).settle();
+        state = this.encode(...this.#reduce(host.world, moving.state, this.#scope), before);
+        moving.advance = this.#step;
+        if (mayRepeat(world, host.world)) new Host(this.#scope, host.world, moving.step, () => {}).settle();
       }
     } catch (error) {
       state = this.#over;

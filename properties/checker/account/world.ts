@@ -22,10 +22,7 @@ export interface Client {
   login?: 'silent' | 'speaking' | 'unconfirmed' | undefined;
   /** The messages that were written during its login, and that it has not heard. They are not among `written`. */
   unheard?: readonly number[];
-  /** Those of them that it has received after all while it was available, unless it has been available at rest since,
-   *  or an available client has received them in the usual way. */
-  yetToRead?: readonly number[];
-  /** Where the inbox is a log: what it had received when its line was lost before its first acknowledgement. */
+  /** What it had received when its line was lost before its first acknowledgement. */
   doubted?: readonly number[];
   /** How many of `written` it has received. */
   received: number;
@@ -79,9 +76,6 @@ export const newClient = (session: string, resource: string): Client => ({
   goodbyes: [],
 });
 
-/** The removal of a page waits until a socket has confirmed so many messages, and fails if it never does. */
-export type PendingRequest = StoreRequest<number> & { readonly awaits?: readonly [session: string, count: number] };
-
 export interface World {
   stage: 'before' | 'running' | 'over';
   clients: readonly Client[];
@@ -93,17 +87,17 @@ export interface World {
   refused: readonly number[];
   /** Those that a client has received while it was available. */
   taken: readonly number[];
-  /** Those that have lost their place for all sessions: a later one was stored while a session had them, or went to
-   *  another while they awaited the one that they name. */
+  /** Those that have lost their place for all sessions: a later one went to another while they awaited the one that
+   *  they name. */
   bypassed: readonly number[];
-  /** Where the inbox is a log: those that were owed while no session was eligible. */
+  /** Those that were owed while no session was eligible. */
   unattended: readonly number[];
   /** Those of them that have named no session at some time since, and so have waited for their user. */
   stored: readonly number[];
   /** The newest message that a session could take before it opted out. */
   withdrawnUpTo: number;
   store: Store<number>;
-  requests: readonly PendingRequest[];
+  requests: readonly StoreRequest<number>[];
   timers: readonly string[];
   room: Room;
   choices: number;
@@ -144,14 +138,6 @@ export const lingers = ({ socket, received, written }: Client): boolean =>
   socket === 'lingers' && received < written.length;
 
 export const isCongested = (client: Client): boolean => isOpen(client) && client.socket === 'full';
-
-/** The client whose socket has yet to confirm what the store's next request waits for. */
-export function awaitedBy({ requests, clients }: World): Client | undefined {
-  const awaits = requests[0]?.awaits;
-  return awaits && clients.find(({ session, received }) => session === awaits[0] && received < awaits[1]);
-}
-
-export const canAnswer = (world: World): boolean => world.requests.length > 0 && awaitedBy(world)?.phase !== 'open';
 
 export const hasReceived = ({ written, received }: Client, message: number): boolean =>
   written.includes(message) && written.indexOf(message) < received;

@@ -22,6 +22,9 @@ const timers: readonly Wording[] = [
   [/^(?:loginWait|loginTimeout) (.*)/, 'the server has waited long enough for the login of $1'],
   [/^resumptionTimeout (.*)/, 'the time in which $1 could resume is over'],
   [/^(?:drainTimeout|formerTimeout) (.*)/, 'the server has waited long enough for the rooms of $1'],
+  [/^saveDelay log/, 'the ledger is due to be saved'],
+  [/^readTimeout log/, 'the server has waited long enough for the store'],
+  [/^(?:storeRetry|writeRetry) log/, 'the server asks the store again'],
   [/^/, 'the server has waited long enough: '],
 ];
 

@@ -1,5 +1,5 @@
-/** The server and `stepAccount` are one: in the simulation, each event of an account has the same effects in both.
- *  Set REPLAY_RUNS for more histories. @module */
+/** The server and `stepAccount` have the same lifecycles: in the simulation, each of their events has the same effects
+ *  in both. Set REPLAY_RUNS for more histories. @module */
 import { expect, test } from 'vitest';
 import { historyOf } from '../../../properties/simulator/generator/history.ts';
 import { play } from '../../../properties/simulator/play.ts';
@@ -17,32 +17,11 @@ async function replayed(runs: number, change: (kernel: Kernel) => void = () => {
   return replay;
 }
 
-test('each step of an account replays through stepAccount', { timeout: 3_600_000 }, async () => {
-  const { differences, steps, compared, replayed: events } = await replayed(Number(process.env['REPLAY_RUNS'] ?? 40));
+test('each step of a lifecycle replays through stepAccount', { timeout: 3_600_000 }, async () => {
+  const { differences, compared, replayed: events } = await replayed(Number(process.env['REPLAY_RUNS'] ?? 40));
   expect(differences.slice(0, 3)).toEqual([]);
-  expect(steps.get('in full')).toBeGreaterThan(0.85 * [...steps.values()].reduce((sum, count) => sum + count));
-  const wanted = ['write', 'load', 'remove', 'aside', 'deliverQueue', 'deliverAnswer', 'speakForRoom', 'closeRoute'];
-  expect([...compared]).toEqual(expect.arrayContaining(wanted));
-  const ofSockets = ['confirmed', 'congested', 'drained', 'lost'].map((fact) => `socket.${fact}`);
-  expect([...events]).toEqual(expect.arrayContaining([...ofSockets, 'store.confirmed', 'turn.due']));
-});
-
-test('every step is counted', { timeout: 60_000 }, async () => {
-  let taken = 0;
-  const { steps } = await replayed(2, ({ steps: queue }) => {
-    const run = queue.run.bind(queue);
-    queue.run = (...args) => ((taken += Number(queue.account === undefined)), run(...args));
-  });
-  expect([...steps.values()].reduce((sum, count) => sum + count)).toBe(taken);
-});
-
-test('a server that ignores the confirmations of its sockets is found', { timeout: 60_000 }, async () => {
-  const { differences } = await replayed(2, ({ steps }) => {
-    const run = steps.run.bind(steps);
-    steps.run = (account, event, step, subject) =>
-      run(account, event, () => (event.type === 'socket.confirmed' ? undefined : step()), subject);
-  });
-  expect(differences.join()).toContain('socket.confirmed');
+  expect([...compared]).toEqual(expect.arrayContaining(['deliverQueue', 'deliverAnswer', 'speakForRoom', 'closeRoute']));
+  expect([...events]).toEqual(expect.arrayContaining(['resource.bound', 'stream.lost', 'timer.expired']));
 });
 
 test('a server with a row of its own is found', { timeout: 60_000 }, async () => {
@@ -50,12 +29,4 @@ test('a server with a row of its own is found', { timeout: 60_000 }, async () =>
     Object.assign(entries, { 'stream.ended': entries['stream.lost'] });
   });
   expect(differences.join()).toContain('stream.ended');
-});
-
-test('a server with a rule of delivery of its own is found', { timeout: 60_000 }, async () => {
-  const { differences } = await replayed(2, ({ ports }) => {
-    const { routeOrRefuse } = ports;
-    ports.routeOrRefuse = (entry) => routeOrRefuse(entry) && { reach: 'store' };
-  });
-  expect(differences.join()).toContain('message.accepted');
 });

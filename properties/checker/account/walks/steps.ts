@@ -1,8 +1,8 @@
 /** The account that a walk advances: changed in place, or saved after each step. @module */
-import { draftOf } from '../../../../machines/account/versions.ts';
+import { AccountDraft } from '../../../../machines/account/draft.ts';
 import type { AccountEffect, initialAccount, stepAccount } from '../../../../machines/index.ts';
 import type { Step } from '../host.ts';
-import { serverDraftOf, stepServerAccount, stepWithTurns } from '../server-step.ts';
+import { ServerDraft, stepServerAccount } from '../server-step.ts';
 import type { Setup } from './history.ts';
 
 /** The functions under test. An account that is changed in place, or has sockets, is always the real one. */
@@ -13,9 +13,9 @@ export interface AccountFunctions {
 
 function inPlace({ settings, hasSockets }: Setup, { initialAccount }: AccountFunctions): Step {
   const initial = initialAccount<number>(settings);
-  const draft = (hasSockets ? serverDraftOf : draftOf)(initial);
+  const draft = new (hasSockets ? ServerDraft : AccountDraft)(initial);
   return (event) => {
-    const effects = hasSockets ? stepWithTurns(draft, event) : draft.step(event);
+    const effects = draft.step(event);
     return { effects: (effects ?? []) as AccountEffect<number>[], ignored: !effects, isIdle: draft.isIdle };
   };
 }

@@ -19,7 +19,7 @@ import { runWith } from '../../../../properties/mutants/code/run-with.ts';
 
 const timeout = 300_000;
 
-test("the command fails for the article's bug in decide.ts, and tells the story", { timeout }, () => {
+test("the command fails for the article's bug, and tells the story", { timeout }, () => {
   const traces = mkdtempSync(join(tmpdir(), 'waystate-account-'));
   onTestFinished(() => rmSync(traces, { recursive: true }));
   const command = [
@@ -89,7 +89,8 @@ test('every history has the same moves and effects whether the counters are rese
     logins: [{ resource: 'phone', begins: ['enables acks'], does: ['is available'] }],
     messages: [{ type: 'chat' }, { type: 'chat' }],
     stored: 1,
-    failures: 2,
+    failures: 1,
+    hasSlowSaves: true,
   };
   const reduced = new AccountSystem(scope, exactHost);
   const whole = new AccountSystem(scope, exactHost, { reduce: (world, account) => [world, account] });

@@ -47,9 +47,9 @@ test.each(endlessScopes.flatMap(withAndWithoutPresence))('renumbering commutes w
 const twoMessages = endlessScopes.find(({ open }) => open?.messages === 2) as AccountScope;
 
 test.each([
-  ['how far a session has read', /"seen":\d+/g, '"seen":0'],
-  ['whether the store has changed', /"seenAvailable":0,"upTo":1/g, '"seenAvailable":0,"upTo":0'],
-  ['whether a client has been available', /"mark":-1/g, '"mark":0'],
+  ['which message a name has had last', /"place":\d+/g, '"place":0'],
+  ['that the store has a text', /"text":"safe"/g, '"text":"unsaved"'],
+  ['whether a client has been available', /"isFinal":true/g, '"isFinal":false'],
 ])('one that forgets %s does not', async (_what, pattern, replacement) => {
   const wrong: typeof renumber = (...given) =>
     JSON.parse(JSON.stringify(renumber(...given)).replaceAll(pattern, replacement)) as ReturnType<typeof renumber>;

@@ -5,18 +5,19 @@ import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { SimulatedClock } from 'xstate';
 import { initialAccount, stepAccount } from '../../../../machines/index.ts';
-import type { AccountEffect, AccountEvent, AccountState, AccountStoredMessage } from '../../../../machines/index.ts';
+import type { AccountEffect, AccountEvent, AccountLedger, AccountState } from '../../../../machines/index.ts';
+import type { AccountStoredMessage } from '../../../../machines/index.ts';
 import type { TestedClient, TestedServer } from '../../../../properties/index.ts';
 
 /** By the part of `checkServer` that must refute them. */
 export const mistakes = {
   'stored messages': [
-    'load deletes all',
-    'load never says that there is more',
-    'load skips a message between two pages',
-    'load forgets who has had a message',
-    'delete ignores upTo',
-    'setAside deletes',
+    'a read deletes all',
+    'a read gives a part of a page, and does not say so',
+    'a read skips a message between two pages',
+    'the ledger forgets who has had a message',
+    'a save deletes all earlier messages',
+    'a save deletes what is set aside',
     'a full store drops its oldest message',
     'a read overtakes a write',
     'a write during a read is lost',
@@ -49,7 +50,7 @@ type Hear = (xml: string) => void;
 interface User {
   state: AccountState<string>;
   rows: AccountStoredMessage<string>[];
-  sequence: number;
+  ledger: AccountLedger;
   requests: Request[];
   readonly timers: Map<string, number>;
 }
@@ -66,6 +67,7 @@ interface Session {
 }
 
 const SM = 'xmlns="urn:xmpp:sm:3"';
+const EMPTY: AccountLedger = { head: 0, open: [], aside: [], had: [] };
 const fresh = () => initialAccount<string>({ resumptionTimeout: 20_000 });
 const errorFor = ({ name, attrs: { id, from, to = 'localhost' } }: Element): string =>
   `<${name} type="error" id="${id}" from="${to}" to="${from}"/>`;
@@ -111,26 +113,24 @@ export class AccountHost implements TestedServer {
     this.#clock.increment(ms);
     for (const user of this.#users.values())
       for (const { requests } = user; requests.length > 0;) {
-        const read = this.#does('a read overtakes a write') ? requests.findIndex(({ type }) => type === 'load') : 0;
+        const read = this.#does('a read overtakes a write') ? requests.findIndex(({ type }) => type === 'readTexts') : 0;
         this.#step(user, this.#answer(user, requests.splice(Math.max(read, 0), 1)[0]!));
       }
   }
 
-  /** The messages of each saved state go to the store. */
   restart(): void {
     this.#sessions.clear();
     this.#clock = new SimulatedClock();
     for (const user of this.#users.values()) {
       const wasBusy = user.requests.splice(0).length > 0;
-      if (this.#does('the store is only in memory')) user.rows = [];
-      if (this.#does('sequences begin anew')) user.sequence = 0;
+      if (this.#does('the store is only in memory')) [user.rows, user.ledger] = [[], EMPTY];
+      if (this.#does('sequences begin anew')) user.ledger = EMPTY;
       if (this.#does('dead sessions stay connected') && !wasBusy) continue;
       const isLost =
         this.#does('the state is only in memory')
         || (wasBusy && this.#does('the state is saved only when the store is idle'));
-      for (const { message } of isLost ? [] : user.state.messages)
-        this.#answer(user, { type: 'store', request: 0, message });
-      user.state = fresh();
+      if (isLost) user.state = fresh();
+      this.#step(user, { type: 'server.restarted' });
     }
   }
 
@@ -141,7 +141,7 @@ export class AccountHost implements TestedServer {
   #userOf(jid: string): User {
     const name = jid.replace(/@.*/, '');
     if (!this.#users.has(name))
-      this.#users.set(name, { state: fresh(), rows: [], sequence: 0, requests: [], timers: new Map() });
+      this.#users.set(name, { state: fresh(), rows: [], ledger: EMPTY, requests: [], timers: new Map() });
     return this.#users.get(name)!;
   }
 
@@ -179,7 +179,7 @@ export class AccountHost implements TestedServer {
   #accept(stanza: Element): void {
     const { from = '', to = '', type: messageType } = stanza.attrs;
     const [user, resource] = [this.#userOf(to), to.split('/')[1]];
-    if (this.#does('a write during a read is lost') && user.requests.some(({ type }) => type === 'load')) return;
+    if (this.#does('a write during a read is lost') && user.requests.some(({ type }) => type === 'readTexts')) return;
     this.#step(user, { type: 'message.accepted', message: String(stanza), from, messageType, resource });
   }
 
@@ -247,27 +247,27 @@ export class AccountHost implements TestedServer {
 
   #answer(user: User, effect: Request): AccountEvent<string> {
     const { type, request } = effect;
-    if (type === 'load') {
-      const skipped = effect.after >= effect.limit && this.#does('load skips a message between two pages') ? 1 : 0;
-      let rest = user.rows.filter(({ sequence }) => sequence > effect.after + skipped);
-      if (this.#does('load forgets who has had a message')) rest = rest.map((row) => ({ ...row, had: undefined }));
-      if (this.#does('load deletes all')) user.rows = [];
-      const more = rest.length > effect.limit && !this.#does('load never says that there is more');
-      return { type: 'store.loaded', request, messages: rest.slice(0, effect.limit), more };
+    if (type === 'loadLedger') {
+      const { head, open, aside } = user.ledger;
+      const forgetful = { ...EMPTY, head, open: [...open, ...aside] };
+      const ledger = this.#does('the ledger forgets who has had a message') ? forgetful : user.ledger;
+      return { type: 'ledger.loaded', request, ledger };
     }
-    if (type === 'store') {
-      const row = { sequence: (user.sequence += 1), message: effect.message, had: effect.had };
-      user.rows = [...user.rows.filter(({ sequence }) => sequence !== row.sequence), row];
-      user.rows.sort((one, other) => one.sequence - other.sequence);
-      if (this.#does('a full store drops its oldest message')) user.rows = user.rows.slice(-100);
-    } else if (type === 'delete' || this.#does('setAside deletes'))
-      user.rows = user.rows.filter(
-        (row) => !includes(effect.ranges, row.sequence) && !this.#does('delete ignores upTo'),
-      );
-    else
-      user.rows = user.rows.map((row) =>
-        includes(effect.ranges, row.sequence) ? { ...row, had: [...(row.had ?? []), effect.resource] } : row,
-      );
+    if (type === 'readTexts') {
+      let messages = user.rows.filter(({ sequence }) => includes(effect.positions, sequence));
+      if (this.#does('a read gives a part of a page, and does not say so')) messages = messages.slice(0, 50);
+      if (this.#does('a read skips a message between two pages') && messages.length === 100) messages.pop();
+      if (this.#does('a read deletes all')) user.rows = [];
+      return { type: 'store.loaded', request, messages, more: false };
+    }
+    const { ledger, texts } = effect;
+    const earlier = this.#does('a save deletes all earlier messages') ? [] : user.rows;
+    const aside = this.#does('a save deletes what is set aside') ? [] : ledger.aside;
+    user.ledger = ledger;
+    user.rows = [...new Map([...earlier, ...texts].map((row) => [row.sequence, row])).values()]
+      .filter(({ sequence }) => includes(ledger.open, sequence) || includes(aside, sequence))
+      .sort((one, other) => one.sequence - other.sequence);
+    if (this.#does('a full store drops its oldest message')) user.rows = user.rows.slice(-100);
     return { type: 'store.done', request };
   }
 }
