@@ -17,6 +17,8 @@ const eventOf = (type: string, more = {}) => ({ type, session: 's', resource: 'p
 // An older checkout must know the edition too.
 const settings = { queueLimit: 1_000_000, window: 100 } as const;
 
+const ledger = { head: 0, open: [], aside: [], had: [] };
+
 const stepped =
   ({ initialAccount, stepAccount }: typeof machines) =>
   (): Tell => {
@@ -26,11 +28,7 @@ const stepped =
       ({ state } = step);
       for (const effect of step.effects)
         if ('request' in effect)
-          tell(effect.type === 'load' ? 'store.loaded' : 'store.done', {
-            request: effect.request,
-            messages: [],
-            more: false,
-          });
+          tell(effect.type === 'loadLedger' ? 'ledger.loaded' : 'store.done', { request: effect.request, ledger });
     };
   };
 

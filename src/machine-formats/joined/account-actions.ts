@@ -1,6 +1,7 @@
 /** What happens to a user with three devices and a store, in words. An action becomes the event of `stepAccount` that
  *  it is in the present state, so any list of actions is a history. Not here: the vectors (account.ts). @module */
-import type { AccountEffect, AccountEvent, AccountState, AccountStoredMessage } from '../../../machines/account/api.ts';
+import type { AccountEffect, AccountEvent, AccountLedger, AccountState } from '../../../machines/account/api.ts';
+import type { AccountStoredMessage } from '../../../machines/account/api.ts';
 import { includes } from '../../../machines/inbox/ranges.ts';
 
 type Request = Extract<AccountEffect<string>, { request: number }>;
@@ -8,13 +9,18 @@ type Request = Extract<AccountEffect<string>, { request: number }>;
 /** An account, and what its server knows. */
 export interface World {
   readonly account: AccountState<string>;
+  readonly ledger: AccountLedger;
   readonly stored: readonly AccountStoredMessage<string>[];
   readonly requests: readonly Request[];
   /** By session, the number of its last `write`. */
   readonly written: Readonly<Record<string, number>>;
   /** How many events there have been. It gives ids to sessions and messages. */
   readonly count: number;
-  readonly sequence: number;
+}
+
+/** An account beside an empty store. */
+export function worldOf(account: AccountState<string>): World {
+  return { account, ledger: { head: 0, open: [], aside: [], had: [] }, stored: [], requests: [], written: {}, count: 0 };
 }
 
 const room = 'garden';
@@ -57,6 +63,9 @@ const timers = [
   'offlineWaitLimit',
   'loginWait',
   'loginTimeout',
+  'saveDelay',
+  'readTimeout',
+  'writeRetry',
 ] as const;
 const devices = ['phone', 'desk', 'tablet'] as const;
 
@@ -69,7 +78,8 @@ export type Action =
   | `${(typeof timers)[number]} ends`
   | 'server restarts'
   | 'store answers'
-  | 'store fails';
+  | 'store fails'
+  | 'store fails for now';
 
 /** Undefined if the action can't happen now. */
 type EventOf = (world: World) => AccountEvent<string> | undefined;
@@ -99,12 +109,19 @@ function ofDevice(resource: string): (readonly [string, EventOf])[] {
   return own.map(([name, eventOf]) => [`${resource} ${name}`, eventOf]);
 }
 
-const answer: EventOf = ({ requests: [oldest], stored }) => {
-  if (oldest?.type !== 'load') return oldest && { type: 'store.done', request: oldest.request };
-  const { request, after, limit } = oldest;
-  const rest = stored.filter(({ sequence }) => sequence > after);
-  return { type: 'store.loaded', request, messages: rest.slice(0, limit), more: rest.length > limit };
+const answer: EventOf = ({ requests: [oldest], ledger, stored }) => {
+  if (oldest === undefined) return undefined;
+  const { type, request } = oldest;
+  if (type === 'loadLedger') return { type: 'ledger.loaded', request, ledger };
+  if (type === 'saveLedger') return { type: 'store.done', request };
+  const messages = stored.filter(({ sequence }) => includes(oldest.positions, sequence));
+  return { type: 'store.loaded', request, messages, more: false };
 };
+
+const failure =
+  (rest: object): EventOf =>
+  ({ requests: [oldest] }) =>
+    oldest && { type: 'store.failed', request: oldest.request, ...rest };
 
 const expiry =
   (kind: string): EventOf =>
@@ -123,29 +140,17 @@ export const actions = new Map<string, EventOf>([
   ...Object.entries(messages).map(([name, rest]) => [name, arrival(rest)] as const),
   ...timers.map((kind) => [`${kind} ends`, expiry(kind)] as const),
   ['store answers', answer],
-  ['store fails', ({ requests: [oldest] }) => oldest && { type: 'store.failed', request: oldest.request }],
+  ['store fails', failure({})],
+  ['store fails for now', failure({ isTemporary: true })],
   ['server restarts', () => ({ type: 'server.restarted' })],
 ]) as ReadonlyMap<Action, EventOf>;
 
-/** The store after it has carried out its oldest request. */
-function storeAfter({ requests: [request], stored, sequence }: World): Pick<World, 'stored' | 'sequence'> {
-  switch (request?.type) {
-    case 'store': {
-      const { message, had } = request;
-      return { stored: [...stored, { sequence: sequence + 1, message, ...(had && { had }) }], sequence: sequence + 1 };
-    }
-    case 'delete':
-      return { stored: stored.filter((each) => !includes(request.ranges, each.sequence)), sequence };
-    case 'setAside': {
-      const marked = (each: AccountStoredMessage<string>) =>
-        includes(request.ranges, each.sequence)
-          ? { ...each, had: [...new Set([...(each.had ?? []), request.resource])] }
-          : each;
-      return { stored: stored.map(marked), sequence };
-    }
-    default:
-      return { stored, sequence };
-  }
+/** The store after it has carried out a save. */
+function storeAfter({ requests: [request], stored }: World): Pick<World, 'ledger' | 'stored'> {
+  const { ledger, texts } = request as Extract<Request, { type: 'saveLedger' }>;
+  const all = new Map([...stored, ...texts].map((each) => [each.sequence, each]));
+  const kept = [...all.values()].filter(({ sequence }) => includes(ledger.open, sequence) || includes(ledger.aside, sequence));
+  return { ledger, stored: kept.sort((one, other) => one.sequence - other.sequence) };
 }
 
 /** The world after a step of its account. */

@@ -1,37 +1,21 @@
 /** The vectors of an account take all that `stepAccount` can take. docs/reference/export.md. @module */
 import type { AnyMachineSnapshot } from 'xstate';
 import { describe, expect, test } from 'vitest';
+import type { Host } from '../../../machines/account/contract.ts';
 import { AccountDraft } from '../../../machines/account/draft.ts';
 import { initialAccount, stepAccount } from '../../../machines/index.ts';
 import type { AccountEffect, AccountEvent, AccountSettings } from '../../../machines/index.ts';
-import type { Host } from '../../../machines/messages/host.ts';
 import { accountVectors, randomAccountTraces } from '../../../src/machine-formats/joined/account.ts';
 import type { AccountTrace } from '../../../src/machine-formats/joined/account.ts';
 import { Coverage } from './coverage.ts';
 
 /** The transitions that only the core can take, by the reason. */
 const outOfReach: Readonly<Record<string, readonly string[]>> = {
-  'While a page awaits its receipt, only a socket fills or drains by itself, and only the core knows of that.': [
-    'delivery confirming/socket.congested/0',
-    'delivery confirming/socket.drained/0',
-  ],
-  'Only the core waits for a transport to confirm what is written; here a write without acknowledgements is received.':
-    [
-      'inbox sent/copy.written/0',
-      'inbox seen/copy.written/0',
-      'inbox written/copy.sent/0',
-      'inbox written/copy.written/0',
-      'inbox written/copy.received/0',
-      'inbox written/copy.seen/0',
-      'inbox written/copy.seen/1',
-      'inbox written/copy.lost/0',
-      'inbox written/copy.lost/1',
-      'inbox written/sessions.changed/0',
-      'inbox written/turn.begun/0',
-    ],
-  'Only the core delays its requests for acknowledgements.': ['delivery confirming/ack.delayed/0'],
-  'Only the core takes over messages from another process, or from before a restart.': [
-    'inbox sent/receipt.restored/0',
+  'Only in the core can a client fetch its stored messages (XEP-0013).': [
+    'reader fetching/session.ended/0',
+    'reader postponed/fetch.requested/0',
+    'reader reading/fetch.requested/0',
+    'reader waiting/fetch.requested/0',
   ],
 };
 
@@ -61,6 +45,7 @@ const events: Record<AccountEvent['type'], true> = {
   'session.requested': true,
   'element.received': true,
   'close.received': true,
+  'ledger.loaded': true,
   'store.loaded': true,
   'store.done': true,
   'store.failed': true,
@@ -83,10 +68,9 @@ const effects: Record<AccountEffect['type'], true> = {
   write: true,
   requestAck: true,
   reportOverflow: true,
-  store: true,
-  load: true,
-  delete: true,
-  setAside: true,
+  loadLedger: true,
+  readTexts: true,
+  saveLedger: true,
   return: true,
   drop: true,
   startTimer: true,
@@ -113,12 +97,13 @@ describe('export: the vectors of an account', () => {
     }
     for (const { steps } of played) {
       const draft = new Watched(initialAccount(settings));
+      draft.account.log.ports.transit = (machine, step, state, event) => draft.transit(machine, '', step, state, event);
       for (const { event } of steps) draft.step(event);
     }
-    return coverage.missing(['inbox', 'delivery', 'login']);
+    return coverage.missing(['ledger', 'texts', 'reader', 'delivery', 'login']);
   }
 
-  test('the scenarios take every transition of inbox, delivery and login, except those listed with a reason', () => {
+  test('the scenarios take every transition of the log, delivery and login, except those listed with a reason', () => {
     expect(missedBy(scenarios)).toEqual(Object.values(outOfReach).flat().sort());
   });
 

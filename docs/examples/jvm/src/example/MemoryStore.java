@@ -1,48 +1,38 @@
 package example;
 
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import waystate.Effect;
 import waystate.Event;
+import waystate.Ledger;
 import waystate.Message;
 
-/** The stored messages of one user. */
+/** The ledger and the stored messages of one user. */
 final class MemoryStore {
-  /** Holds for new messages, and separately for those that are set aside. */
-  private static final int LIMIT = 1_000;
+  /** The ledger doesn't limit the messages that are set aside, so the oldest of these go. */
+  private static final int ASIDE_LIMIT = 1_000;
 
   private final TreeMap<Long, Message.Stored> rows = new TreeMap<>();
-  private long lastSequence;
+  private Ledger ledger = Ledger.EMPTY;
 
   Event answer(Effect.Request request) {
-    if (request instanceof Effect.Load load) {
-      var rest = rows.tailMap(load.after(), false).values();
-      return Event.storeLoaded(load.request(), rest.stream().limit(load.limit()).toList(), rest.size() > load.limit());
-    }
-    if (request instanceof Effect.Store store) {
-      if (store.had() == null && rows.size() - aside().size() >= LIMIT) return Event.storeFailed(store.request());
-      lastSequence += 1;
-      rows.put(lastSequence, new Message.Stored(lastSequence, store.message(), store.had()));
-    } else if (request instanceof Effect.Delete delete) {
-      within(delete.ranges()).forEach(row -> rows.remove(row.sequence()));
-    } else if (request instanceof Effect.SetAside aside) {
-      for (var row : within(aside.ranges())) {
-        var had = new LinkedHashSet<>(row.had() == null ? List.of() : row.had());
-        had.add(aside.resource());
-        rows.put(row.sequence(), new Message.Stored(row.sequence(), row.message(), List.copyOf(had)));
+    return switch (request) {
+      case Effect.LoadLedger(long id) -> Event.ledgerLoaded(id, ledger);
+      case Effect.ReadTexts(long id, var positions) -> Event.storeLoaded(id, within(positions), false);
+      case Effect.SaveLedger(long id, var next, var texts) -> {
+        ledger = next;
+        texts.forEach(text -> rows.put(text.sequence(), text));
+        var aside = within(ledger.aside()).reversed().stream().limit(ASIDE_LIMIT);
+        var kept = Stream.concat(within(ledger.open()).stream(), aside).toList();
+        rows.clear();
+        kept.forEach(row -> rows.put(row.sequence(), row));
+        yield Event.storeDone(id);
       }
-    }
-    var aside = aside();
-    aside.subList(0, Math.max(0, aside.size() - LIMIT)).forEach(row -> rows.remove(row.sequence()));
-    return Event.storeDone(request.request());
+    };
   }
 
-  private List<Message.Stored> aside() {
-    return rows.values().stream().filter(row -> row.had() != null).toList();
-  }
-
-  private List<Message.Stored> within(List<Effect.Range> ranges) {
+  private List<Message.Stored> within(List<Ledger.Range> ranges) {
     return ranges.stream()
         .flatMap(range -> rows.subMap(range.after(), false, range.upTo(), true).values().stream())
         .toList();

@@ -14,16 +14,14 @@ public sealed interface Effect {
   record StartTimer(String timer, long delayMs) implements Effect {}
   record CancelTimer(String timer) implements Effect {}
 
-  /** A request to the store, which answers it once. {@code had} may be null. */
+  /** A request to the store, which answers it once. */
   sealed interface Request extends Effect {
     long request();
   }
 
-  record Store(long request, Message message, List<String> had) implements Request {}
-  record Load(long request, long after, int limit) implements Request {}
-  record Delete(long request, List<Range> ranges) implements Request {}
-  record SetAside(long request, List<Range> ranges, String resource) implements Request {}
-  record Range(long after, long upTo) {}
+  record LoadLedger(long request) implements Request {}
+  record ReadTexts(long request, List<Ledger.Range> positions) implements Request {}
+  record SaveLedger(long request, Ledger ledger, List<Message.Stored> texts) implements Request {}
 
   /** An effect for one session, which is often not that of the event. */
   sealed interface ForSession extends Effect {

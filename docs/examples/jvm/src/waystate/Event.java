@@ -99,6 +99,10 @@ public record Event(Map<String, Object> fields) {
     return of("room.refused").with("resource", resource).with("room", room).with("isByRoom", isByRoom);
   }
 
+  public static Event ledgerLoaded(long request, Ledger ledger) {
+    return of("ledger.loaded").with("request", request).with("ledger", ledger);
+  }
+
   public static Event storeLoaded(long request, List<Message.Stored> messages, boolean more) {
     return of("store.loaded").with("request", request).with("messages", messages).with("more", more);
   }
