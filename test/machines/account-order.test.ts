@@ -161,15 +161,6 @@ test('a saved account and one in place agree after a login has requeued its mess
   expect(read('tablet')).toMatch(/1.*2/);
 });
 
-test('a message held for a session that has opted out stays ahead, although an earlier one is stored after all', () => {
-  const { read } = play([
-    ...[logIn('phone', 'enables resumption'), chat({ to: 'phone' }), act('phone', 'loses its stream')],
-    ...[chat({ to: 'desk' }), logIn('desk', 'enables resumption'), chat(), act('desk', 'opts out', 'loses its stream')],
-    ...[act('phone', 'resumes', 'opts out'), logIn('phone'), act('desk', 'resumes', 'is available')],
-  ]);
-  expect(read('desk')).toBe('231');
-});
-
 test('a message that is held for a session that has opted out stays ahead of one that is stored later', () => {
   const { read } = play([
     ...[logIn('phone', 'enables resumption'), chat({ to: 'phone' }), logIn('desk'), chat()],
@@ -242,7 +233,7 @@ describe('a client that becomes available reads what it has passed over before t
       ...[logIn('phone'), act('desk', 'is available'), act('script', 'enables acks'), answer, answer, answer],
       act('script', 'is available'),
     ];
-    expect(play(moves, { settings: { window: 2 } }).read('script#3')).toBe('13245');
+    expect(play(moves, { settings: { window: 2 } }).read('script#3')).toBe('345');
   });
 
   test.each([1, 100])('behind its full socket, and before those stored since (pages of %i)', (pageSize) => {
@@ -271,7 +262,7 @@ test('a copy that was held during a login is used up by the presence that ends i
     ...[{ do: 'expire', kind: 'offlineWait', resource: 'phone' } as const, ack('desk')],
     ...[act('phone', 'is available'), logIn('phone')],
   ]);
-  expect([read('phone#2'), read('tablet')]).toEqual(['2', '1']);
+  expect([read('phone#2'), read('tablet')]).toEqual(['12', '']);
 });
 
 describe('a client that reads again gets what has waited behind a message for a detached one', () => {
@@ -279,8 +270,8 @@ describe('a client that reads again gets what has waited behind a message for a 
 
   test('after a full window', () => {
     const moves = [
-      ...[logIn('phone'), logIn('desk'), act('phone', 'enables acks'), chat(), answer, logIn('desk'), ack('phone')],
-      ...[chat({ to: 'desk' }), act('desk', 'is available', 'enables resumption'), chat()],
+      ...[logIn('phone'), logIn('desk'), act('phone', 'enables acks'), chat(), answer],
+      ...[logIn('desk', 'enables resumption'), ack('phone'), chat({ to: 'desk' }), act('desk', 'is available'), chat()],
       ...[act('desk', 'loses its stream'), rest],
     ];
     expect(play(moves, { hasSockets: true, settings: { window: 1 } }).readInTime('phone')).toBe('13');
@@ -305,16 +296,16 @@ describe('a message that a login has not heard at first', () => {
     expect(play([silent, ...again, resumed, logIn('desk')]).read('desk#2')).toBe('');
   });
 
-  test('is passed over by a client without presence, which gets it when that login loses its line', () => {
-    const { readInTime, allowances } = play([
+  test('reaches a client without presence in its order, when that login loses its line', () => {
+    const { readInTime } = play([
       ...[chat(), answer, silent, chat(), logIn('script'), answer, act('desk', 'asks for a session')],
       ...[answer, answer, act('desk', 'enables resumption', 'loses its stream'), rest],
     ]);
-    expect([readInTime('script'), allowances.has('passed-over')]).toEqual(['21', true]);
+    expect(readInTime('script')).toBe('12');
   });
 });
 
-test('messages are set aside in their order, although the last client has read the later one first', () => {
+test('messages are set aside in their order, although the login that has them loses its line', () => {
   const byIq = (resource: string): Move => ({ do: 'log in', resource, bindsByIq: true });
   const { read } = play([
     ...[logIn('script', 'enables resumption', 'loses its stream'), rest],
@@ -323,18 +314,18 @@ test('messages are set aside in their order, although the last client has read t
     ...[act('phone', 'sends a ping', 'enables resumption'), byIq('desk'), act('script', 'resumes')],
     ...[act('desk', 'enables acks'), act('phone', 'loses its stream', 'resumes')],
   ]);
-  expect([read('desk#2'), read('tablet')]).toEqual(['21', '12']);
+  expect([read('phone'), read('tablet')]).toEqual(['12', '12']);
 });
 
-test("a failed login's message goes to the client that it names, and the next login is not owed its row", () => {
+test('a failed login brings back no message that the client which it names has received', () => {
   const expire = (kind: string, resource: string): Move => ({ do: 'expire', kind, resource });
-  const { read, allowances } = play([
+  const { read } = play([
     ...[logIn('phone'), logIn('script', 'is available'), expire('offlineWait', 'phone'), answer],
     ...[act('script', 'is unavailable'), chat(), chat({ to: 'phone' })],
     ...[{ do: 'log in', resource: 'script', bindsByIq: true } as const, expire('loginWait', 'script')],
     ...[logIn('phone'), act('script', 'enables acks'), logIn('script'), rest],
   ]);
-  expect([read('phone#2'), read('script#3'), allowances.has('requeued')]).toEqual(['2', '', true]);
+  expect([read('phone'), read('phone#2'), read('script#3')]).toEqual(['12', '', '']);
 });
 
 test('a name goes on with the message of its failed login, also if a desk that opted out still holds that', () => {
@@ -371,15 +362,6 @@ test.each([
   expect(readInTime('phone')).toBe('1');
 });
 
-test('a copy that was held behind the store goes before what is stored once that is read', () => {
-  const moves = [
-    ...[chat(), logIn('desk'), chat(), logIn('phone', 'enables resumption'), logIn('script')],
-    ...[act('phone', 'loses its stream'), act('script', 'is available'), rest, chat(), logIn('desk')],
-    ...[act('script', 'stops reading'), ack('desk'), act('script', 'logs out'), act('phone', 'resumes'), rest],
-  ];
-  expect(play(moves, { hasSockets: true, settings: { window: 1 } }).read('phone')).toBe('123');
-});
-
 test.each<Partial<Message>>([{}, { to: 'phone' }, { type: 'headline' }])(
   'a copy that is held behind the store goes before what is set aside during that read: %j',
   (held) => {
@@ -411,43 +393,53 @@ describe('the limits', () => {
     expect([read('phone'), allowances.has(name)]).toEqual(['21', true]);
   });
 
-  test('late-after-opt-out: a message that was passed over follows those that were held at the opt-out', () => {
+  test('late-after-opt-out: a session that has opted out gets only the message that names it, and the others later', () => {
     const { read, allowances } = play([
-      ...[chat(), logIn('desk', 'enables acks'), rest, chat(), chat({ to: 'script' }), act('desk', 'opts out')],
-      ...[logIn('phone'), chat(), logIn('script'), act('phone', 'opts out'), act('script', 'opts out', 'is available')],
+      ...[logIn('phone', 'enables resumption'), chat({ to: 'phone' }), act('phone', 'loses its stream')],
+      ...[chat({ to: 'desk' }), logIn('desk', 'enables resumption'), chat(), act('desk', 'opts out', 'loses its stream')],
+      ...[act('phone', 'resumes', 'opts out'), logIn('phone'), act('desk', 'resumes', 'is available')],
     ]);
-    expect([read('script'), allowances.has('late-after-opt-out')]).toEqual(['2314', true]);
+    expect([read('desk'), allowances.has('late-after-opt-out')]).toEqual(['213', true]);
   });
+});
 
-  test('left-aside: an early message comes to the next client, if its own opts out before it has read the store', () => {
+test('a message that was passed over comes before those that were queued at an opt-out', () => {
+  const { read } = play([
+    ...[chat(), logIn('desk', 'enables acks'), rest, chat(), chat({ to: 'script' }), act('desk', 'opts out')],
+    ...[logIn('phone'), chat(), logIn('script'), act('phone', 'opts out'), act('script', 'opts out', 'is available')],
+  ]);
+  expect(read('script')).toBe('1234');
+});
+
+describe('an early message that an available client has acknowledged comes to no later one', () => {
+  test('if that opts out', () => {
     const early = [
       ...[{ do: 'log in', resource: 'phone', bindsByIq: true } as const, chat()],
       ...[{ do: 'expire', kind: 'loginWait', resource: 'phone' } as const, answer],
       ...[act('phone', 'asks for a session', 'enables acks', 'is available'), ack('phone')],
     ];
     const [gone, stays] = [[], [rest]].map((pause) => play([...early, pause, act('phone', 'opts out')]));
-    expect([gone?.read('tablet'), gone?.allowances.has('left-aside')]).toEqual(['1', true]);
-    expect([stays?.read('tablet'), stays?.allowances.has('left-aside')]).toEqual(['', false]);
+    expect([gone?.read('tablet'), stays?.read('tablet')]).toEqual(['', '']);
   });
 
-  test('left-aside: also to two clients that read the store together', () => {
-    const { read, allowances } = play([
+  test('if two come together', () => {
+    const { read } = play([
       { do: 'log in', resource: 'phone', bindsByIq: true },
       ...['offlineWait', 'loginWait'].map((kind) => ({ do: 'expire', kind, resource: 'phone' }) as Move),
       ...[answer, chat(), act('phone', 'asks for a session', 'enables acks', 'is available'), ack('phone')],
       ...[act('phone', 'logs out'), logIn('script', 'is available'), logIn('tab', 'is available'), rest],
     ]);
-    expect([read('script'), read('tab'), allowances.has('left-aside')]).toEqual(['1', '1', true]);
+    expect([read('script'), read('tab')]).toEqual(['', '']);
   });
 
-  test('left-aside: also if a script without presence has had the message too', () => {
+  test('if a script without presence has had the message too', () => {
     const moves = [
       { do: 'log in', resource: 'phone', bindsByIq: true } as const,
       ...['offlineWait', 'loginWait'].map((kind) => ({ do: 'expire', kind, resource: 'phone' }) as Move),
       ...[logIn('script'), answer, chat()],
       ...[act('phone', 'asks for a session', 'enables acks', 'is available'), ack('phone'), act('phone', 'logs out')],
     ];
-    const { read, allowances } = play(moves);
-    expect([read('script'), read('tablet'), allowances.has('left-aside')]).toEqual(['1', '1', true]);
+    const { read } = play(moves);
+    expect([read('script'), read('tablet')]).toEqual(['1', '']);
   });
 });

@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { initialAccount, stepAccount } from '../../machines/index.ts';
 import type { AccountEvent, AccountState } from '../../machines/index.ts';
 import { Random } from '../../properties/random/world/random.ts';
-import { actions, worldAfter } from '../../src/machine-formats/joined/account-actions.ts';
-import type { Action, World } from '../../src/machine-formats/joined/account-actions.ts';
+import { actions, worldAfter, worldOf } from '../../src/machine-formats/joined/account-actions.ts';
+import type { Action } from '../../src/machine-formats/joined/account-actions.ts';
 
 const often: readonly Action[] = ['chat', 'chat', 'store answers', 'store answers', 'phone enables acks'];
 const choices = [...actions.keys(), ...often, ...often, ...often, ...often, ...often];
@@ -27,7 +27,7 @@ test.for(seeds)('the same effects and states as through JSON, in history %i', (s
   let state = initialAccount<string>({ pageSize: 2, window: seed % 2 ? 3 : 100 });
   for (const event of opening) ({ state } = stepAccount(state, event));
   expect(Object.getOwnPropertyDescriptor(state, 'messages')).toHaveProperty('get');
-  let world: World = { account: json(state), stored: [], requests: [], written: {}, count: 0, sequence: 0 };
+  let world = worldOf(json(state));
   const earlier: (readonly [AccountState<string>, AccountState<string>])[] = [];
   for (let count = 0; count < 300; count += 1) {
     const event = actions.get(random.pick(choices))?.(world);
@@ -41,4 +41,16 @@ test.for(seeds)('the same effects and states as through JSON, in history %i', (s
     if (random.chance(0.1)) earlier.push([state, wanted.state]);
   }
   for (const [kept, wanted] of earlier) expect(json(structuredClone(kept))).toEqual(wanted);
+});
+
+test('the state of a large account has the values of its JSON', () => {
+  const message = { type: 'message.accepted', message: 'x', from: 'romeo' } as const;
+  const bound = { type: 'resource.bound', session: 'phone', resource: 'phone' } as const;
+  let [state, json] = [initialAccount(), initialAccount()];
+  for (const event of [bound, ...Array<AccountEvent>(20).fill(message)]) {
+    ({ state } = stepAccount(state, event));
+    json = JSON.parse(JSON.stringify(stepAccount(json, event).state)) as typeof json;
+  }
+  expect(Object.getOwnPropertyDescriptor(state, 'log')).toHaveProperty('get');
+  expect(JSON.parse(JSON.stringify(state))).toEqual(json);
 });

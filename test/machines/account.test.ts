@@ -7,11 +7,12 @@ import { initialAccount, stepAccount } from '../../machines/index.ts';
 import { juliet } from './juliet.ts';
 
 test('stored messages come before a live one, page by page, and are deleted', () => {
-  const { account, client, write } = juliet({ pageSize: 2 });
+  const { account, client, write, wait } = juliet({ pageSize: 2 });
   write('12345');
   const phone = client('phone');
   write('6');
   phone.show();
+  wait('saveDelay');
   expect([phone.read(), account.store]).toEqual(['123456', []]);
 });
 
@@ -25,7 +26,9 @@ test('without presence they come after the wait, and stay for the first client w
   expect(script.tell('stream.ended').read()).toBe('12');
   const again = client('again', 'script');
   wait('offlineWait');
-  expect([again.read(), client('phone').show().read(), account.store]).toEqual(['', '12', []]);
+  const phone = client('phone').show();
+  wait('saveDelay');
+  expect([again.read(), phone.read(), account.store]).toEqual(['', '12', []]);
 });
 
 test('a negative priority opts out; afterwards the stored message is first', () => {
@@ -53,12 +56,14 @@ test('what a lost session has not acknowledged is stored in order, and repeated 
   expect(desk.read()).toBe('234');
 });
 
-test('a stored message stays stored until it is acknowledged', () => {
-  const { account, client, write } = juliet();
-  write('1');
+test('stored messages stay stored until they are acknowledged, and go with the next save', () => {
+  const { account, client, write, wait } = juliet({ pageSize: 2 });
+  write('123');
   const phone = client('phone').tell('acks.enabled').show();
-  expect([phone.read(), account.store.length]).toEqual(['1', 1]);
+  wait('saveDelay');
+  expect([phone.read(), account.store.length]).toEqual(['123', 3]);
   phone.ack();
+  wait('saveDelay');
   expect(account.store).toEqual([]);
 });
 
@@ -110,31 +115,33 @@ test('the end of a replaced socket does not concern the new session', () => {
   expect(phone.read()).toBe('1');
 });
 
-test('a client that changes its presence without end, and acknowledges nothing, is ended', () => {
+test('a client that changes its presence without end, and acknowledges nothing, does not make the state grow', () => {
   const { account, client, write } = juliet({ queueLimit: 3, pageSize: 3 });
   write('1');
   const phone = client('phone').tell('acks.enabled');
-  for (let round = 0; round < 10; round += 1) phone.show().tell('presence.unavailable');
-  expect(account.effects).toContainEqual({ type: 'reportOverflow', session: 'phone' });
-  expect(client('desk').show().read()).toBe('1');
+  const sizes = Array.from({ length: 10 }, () => {
+    phone.show().tell('presence.unavailable');
+    return JSON.stringify({ ...account.state, counts: 0 }).length;
+  });
+  expect([new Set(sizes).size, phone.read(), client('desk').show().read()]).toEqual([1, '1', '1']);
 });
 
 test('the process keeps nothing of a state that has been stepped', async () => {
   const { account, client, write } = juliet();
   client('phone').tell('acks.enabled').show();
   write('1');
-  const contextOfMessage = (): WeakRef<object> => {
+  const traitsOfMessage = (): WeakRef<object> => {
     const state = structuredClone(account.state);
     stepAccount(state, { type: 'messages.received', session: 'phone', upTo: 1 });
-    return new WeakRef((state.messages[0] as unknown as { state: { context: object } }).state.context);
+    return new WeakRef((state.messages[0] as unknown as { arrival: object }).arrival);
   };
   // The first step of its kind may be remembered.
-  contextOfMessage();
-  const context = contextOfMessage();
+  traitsOfMessage();
+  const traits = traitsOfMessage();
   await setImmediate();
   setFlagsFromString('--expose-gc');
   (runInNewContext('gc') as () => void)();
-  expect(context.deref()).toBeUndefined();
+  expect(traits.deref()).toBeUndefined();
 });
 
 test.each([
@@ -154,7 +161,7 @@ test.each([
 
 test('a state of a later format, and what is no state or setting, is refused', () => {
   const event = { type: 'timer.expired', timer: 'x' } as const;
-  expect(() => stepAccount({ ...initialAccount(), version: 2 }, event)).toThrow('later Waystate');
+  expect(() => stepAccount({ ...initialAccount(), version: 3 }, event)).toThrow('later Waystate');
   expect(() => stepAccount(JSON.stringify(initialAccount()) as never, event)).toThrow('not the state of an account');
   expect(() => initialAccount({ drainTimeout: -1 })).toThrow('drainTimeout');
   expect(() => initialAccount({ pageSize: 0 })).toThrow('pageSize');
@@ -178,15 +185,12 @@ test('a restart repeats the write that it has interrupted', () => {
   expect([account.returned, client('phone').show().read()]).toEqual([[], '1']);
 });
 
-test('a restart leaves the pages that may not have left the process in the store', () => {
-  const { account, send, client, write } = juliet();
-  write('1');
-  client('phone');
-  account.take({ type: 'presence.available', session: 'phone' });
-  account.answer();
-  expect(account.requests.splice(0)).toMatchObject([{ type: 'delete' }]);
+test('a restart repeats the page that may not have left the process', () => {
+  const { send, client, write } = juliet();
+  write('12');
+  const phone = client('phone').show();
   send({ type: 'server.restarted' });
-  expect(client('desk').show().read()).toBe('1');
+  expect([phone.read(), client('desk').show().read()]).toEqual(['12', '12']);
 });
 
 test('a session that its host has saved resumes after a restart, and takes what another has left', () => {
@@ -280,14 +284,14 @@ test('a low `queueLimit` loses nothing that a client has missed during its login
   expect(account.store.map(({ message }) => message)).toEqual(['1', '2', '3']);
 });
 
-test('a chat state for a missing session goes to another client, if the chosen one has missed it in its login', () => {
-  const { client, send, wait, write } = juliet();
+test('a chat state ends at its first receipt, also if that was of a login which then fails (DESIGN D33)', () => {
+  const { account, client, send, wait, write } = juliet();
   send({ type: 'resource.bound', session: 'phone', resource: 'phone', roundTripMs: 1 });
   wait('loginWait');
   write('1', { isStorable: false, resource: 'laptop' });
   const desk = client('desk');
   send({ type: 'acks.enabled', session: 'phone' }, { type: 'stream.lost', session: 'phone' });
-  expect(desk.read()).toBe('1');
+  expect([account.written('phone'), desk.read(), account.state.messages]).toEqual([['1'], '', []]);
 });
 
 test('a copy that is held during a login follows an earlier message that is set aside meanwhile', () => {
@@ -299,4 +303,35 @@ test('a copy that is held during a login follows an earlier message that is set 
   script.tell('stream.lost');
   send({ type: 'presence.available', session: 'phone', priority: 0 });
   expect([desk.read(), account.written('phone').join('')]).toEqual(['12', '12']);
+});
+
+test('a `normal` message for a full JID goes to no other client, and returns when its session ends', () => {
+  const { account, client, write } = juliet();
+  const [desk, phone] = [client('desk').show(), client('phone').tell('acks.enabled')];
+  write('1', { messageType: 'normal', resource: 'phone' });
+  phone.tell('stream.lost');
+  expect([phone.read(), desk.read(), account.returned]).toEqual(['1', '', ['1']]);
+});
+
+test('the next session of a name ends a message for that name, also if it has opted out', () => {
+  const { account, client, write, wait } = juliet();
+  const [desk] = ['desk', 'phone'].map((name) => client(name).tell('acks.enabled'));
+  write('1', { resource: 'phone' });
+  const again = client('again', 'phone').show(-1);
+  wait('offlineWait');
+  desk?.tell('stream.ended');
+  expect([again.tell('stream.ended').read(), account.store]).toEqual(['1', []]);
+});
+
+test('a phone that has opted out between two pages reads all in order after its resumption', () => {
+  const { client, write } = juliet({ pageSize: 1 });
+  write('12');
+  const phone = client('phone').tell('resumption.enabled').show().show(-1);
+  const desk = client('desk');
+  phone.tell('stream.lost');
+  write('3', { resource: 'phone' });
+  desk.tell('stream.ended');
+  write('4');
+  phone.tell('session.resumed').show().ack().ack().ack();
+  expect(phone.read()).toBe('1234');
 });

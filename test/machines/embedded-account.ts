@@ -1,7 +1,8 @@
 /** The least server around `stepAccount`, for one user: it keeps the state as JSON, has a store in memory whose answers
  *  come when they are asked for, and records all else. It has no rule of delivery. @module */
-import type { AccountEffect, AccountEvent, AccountState, AccountStoredMessage } from '../../machines/index.ts';
+import type { AccountEffect, AccountEvent, AccountState } from '../../machines/index.ts';
 import { stepStore } from '../../properties/checker/account/store.ts';
+import type { Row } from '../../properties/checker/account/store.ts';
 import type { Machines } from '../../properties/models/decisions/decision.ts';
 
 type Steps = Pick<Machines, 'initialAccount' | 'stepAccount'>;
@@ -10,7 +11,9 @@ type Request = Extract<AccountEffect<string>, { request: number }>;
 export class EmbeddedAccount {
   state: AccountState<string>;
   isIdle = true;
-  store: AccountStoredMessage<string>[] = [];
+  store: Row<string>[] = [];
+  /** The head of the stored ledger. */
+  sequence = 0;
   isFailing = false;
   readonly effects: AccountEffect<string>[] = [];
   /** What the store has been asked, and has not done. */
@@ -18,7 +21,6 @@ export class EmbeddedAccount {
   /** Told of each step. */
   onStep: ((event: AccountEvent<string>, effects: readonly AccountEffect<string>[]) => void) | undefined;
   readonly #steps: Steps;
-  #sequence = 0;
 
   constructor(steps: Steps, settings: Parameters<Steps['initialAccount']>[0]) {
     this.#steps = steps;
@@ -50,8 +52,8 @@ export class EmbeddedAccount {
     if (effect === undefined) return;
     const { request } = effect;
     if (this.isFailing) return this.take({ type: 'store.failed', request });
-    const [{ rows, lastSequence }, answer] = stepStore({ rows: this.store, lastSequence: this.#sequence }, effect);
-    [this.store, this.#sequence] = [[...rows], lastSequence];
+    const [{ rows, lastSequence }, answer] = stepStore({ rows: this.store, lastSequence: this.sequence }, effect);
+    [this.store, this.sequence] = [[...rows], lastSequence];
     this.take(answer);
   }
 
