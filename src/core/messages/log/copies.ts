@@ -2,7 +2,7 @@
  *  XEP-0313 §6.3, DESIGN D11, D33. Not here: which copy is due (machines/inbox/writer.ts). @module */
 import { parse } from 'ltx';
 import { noteLog } from '../../../../machines/account/advance.ts';
-import { isRecipient } from '../../../../machines/inbox/choice.ts';
+import { isRecipient, isStored } from '../../../../machines/inbox/choice.ts';
 import type { Copy } from '../../../../machines/inbox/state.ts';
 import { pageLengthOf } from '../../config/config.ts';
 import type { Kernel } from '../../kernel/kernel.ts';
@@ -61,7 +61,9 @@ function parcelFor(kernel: Kernel, copy: Copy, entry: MessageEntry): Parcel {
     return parcelAs(kinds.stored, kind === kinds.stored ? xml : stamped(kernel, parse(xml), at));
   }
   const isReaddressed = entry.isShared && copy.reason === 'named' && session.jid !== to.full;
-  const isLate = copy.repeats > 0 || (copy.reason === 'earlier' && entry.about !== undefined);
+  // A message for which no session was eligible is late also before it is saved, since one for a full JID may pass it.
+  const hasWaited = entry.about !== undefined || isStored(copy.reader.inbox, copy.position);
+  const isLate = copy.repeats > 0 || (copy.reason === 'earlier' && hasWaited);
   if (!isReaddressed && !isLate) return parcelAs(kind, xml);
   const message = isReaddressed ? readdressed(parse(xml), { to: session.jid }) : parse(xml);
   if (isLate) stamp(kernel, message, at);

@@ -241,10 +241,10 @@ describe('SASL2: a session that the client had (XEP-0198 §9)', () => {
     expect(jidIn(answer)).toBe(jid);
     await element(client);
     client.send('<presence/>');
-    const heard = [await element(client), await element(client), await element(client)].filter(
-      ({ name }) => name === 'message',
-    );
-    expect(heard.map((each) => each.getChildText('body'))).toEqual(['before', 'after']);
+    const bodies = [];
+    for (let next; (next = await element(client).catch(() => undefined));)
+      if (next.name === 'message') bodies.push(next.getChildText('body'));
+    expect(bodies).toEqual(['before', 'after']);
     expect(world.core.census()).toMatchObject({ resources: 2 });
   });
 
