@@ -3,7 +3,7 @@
 import { copiesOf, isUnsent } from '../../../machines/inbox/copies.ts';
 import { RangeSet } from '../../../machines/inbox/range-set.ts';
 import type { Ranges } from '../../../machines/inbox/ranges.ts';
-import type { Inbox } from '../../../machines/inbox/state.ts';
+import type { Copy, Inbox } from '../../../machines/inbox/state.ts';
 import { owingRooms } from '../../../machines/resource/record.ts';
 import type { FullJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
@@ -171,8 +171,9 @@ export function* waitingIn(kernel: Kernel, links: () => Iterable<Place>): Genera
   for (const service of kernel.services.values()) for (const place of service.places?.(0) ?? []) if (place.waiting > 0) yield place;
 }
 
-/** How many stanzas wait for a resource in its log, or for its first presence. */
+/** How many stanzas wait for a resource in its log, or for its first presence. What its list hides is not due. */
 export function heldFor({ reader, awaited }: Resource): number {
-  const unsent = reader === undefined || reader.unsentSize === 0 ? 0 : copiesOf(reader).filter(isUnsent).length;
+  const isDue = (copy: Copy): boolean => isUnsent(copy) && (copy.stage === 'queued' || copy.entry.isBlocked);
+  const unsent = reader === undefined || reader.unsentSize === 0 ? 0 : copiesOf(reader).filter(isDue).length;
   return (awaited?.presence.length ?? 0) + unsent;
 }
