@@ -33,8 +33,8 @@ export function judgeReach(message: Message, sessions: Sessions, memory: Memory,
   if (fault === undefined) return;
   sessions.adopt();
   if (readers.length === 0 && mayWait(message, sessions, memory)) return;
-  // A message is not stored before an earlier one that is still in the socket of an ended session.
-  if (!isDue && sessions.isSocketAwaited(account)) return judgeLater(message, memory);
+  // The socket of an ended session may still confirm the message, and the next save may store it.
+  if (!isDue && (sessions.isSocketAwaited(account) || sessions.unsaved.has(account))) return judgeLater(message, memory);
   message.isExcused = true;
   if (isDue) note(reach, fault, message.to);
   else note(fate, `message ${name} ${fault}`, from);

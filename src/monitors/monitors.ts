@@ -106,9 +106,8 @@ export class Monitors {
     core.observe({
       onTransition: (transition) => {
         const { machine, of, event, from, to } = transition;
-        // A busy account saves its ledger twice a second. No monitor needs these steps, and they would fill the ring.
-        if (machine === 'ledger') return;
-        if (from !== to) this.#keep(of, event.type, { machine, from, to });
+        // A busy account saves its ledger twice a second, and these steps would fill the ring.
+        if (from !== to && machine !== 'ledger') this.#keep(of, event.type, { machine, from, to });
         for (const watched of moving) this.#move(watched, transition);
       },
     });

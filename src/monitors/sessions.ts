@@ -10,7 +10,7 @@ import type { Core } from '../core/server.ts';
 import { priorityOf } from '../core/stanzas/stanza.ts';
 import { GoodbyeJudge } from '../judges/goodbye.ts';
 import { bareOf } from '../judges/presence.ts';
-import { isLogin, isRoute, isSession } from './tags.ts';
+import { isLedger, isLogin, isRoute, isSession } from './tags.ts';
 import { attributeIn, isOfOneAccount, unescaped } from './written.ts';
 
 /** One session, from resource binding until its route closes. Times are numbers of steps. */
@@ -84,6 +84,8 @@ export class Sessions {
   hasGoodbyes = false;
   /** Accounts that have privacy lists, which may deny a message (XEP-0016). */
   readonly guarded = new Set<string>();
+  /** Accounts whose next save is due, and may have the text of a message. */
+  readonly unsaved = new Set<string>();
   readonly #core: Watched;
   readonly #byStream = new Map<string, Session>();
   readonly #byJid = new Map<string, Session>();
@@ -154,6 +156,7 @@ export class Sessions {
       else if (event.type === 'session.taken') this.#byStream.delete(of);
     } else if (machine === 'acknowledged') this.#count(transition);
     else if (from === to) return;
+    else if (machine === 'ledger') this.unsaved[isLedger(to, 'changed') ? 'add' : 'delete'](of);
     // The session that asks for its account's removal stays for the answer, and is owed no message.
     else if (machine === 'removal') for (const session of this.of(of)) this.#leave(session);
     else if (machine === 'login') this.#noteLogin(this.#byJid.get(of), to);

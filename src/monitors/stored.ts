@@ -23,6 +23,8 @@ export class StoredArrive implements Watch {
   readonly #fetching = new Set<string>();
   /** The sessions whose readers wait. */
   readonly #waiting = new Set<string>();
+  /** Those whose readers have begun in the running step. */
+  readonly #begun: string[] = [];
   /** The accounts for which the store was asked how many messages it has, by request. */
   readonly #counting = new Map<number, string>();
   /** By account, its newest such request. A later read outdates it, since that takes what it has counted. */
@@ -46,7 +48,8 @@ export class StoredArrive implements Watch {
     this.#review(bareOf(of));
   }
 
-  #noteReader({ of, from, to }: Transition): void {
+  #noteReader({ of, event, from, to }: Transition): void {
+    if (event.type === 'session.bound') this.#begun.push(of);
     if (isReader(to, 'fetching')) this.#fetching.add(of);
     else this.#fetching.delete(of);
     if (isReader(to, 'waiting')) this.#waiting.add(of);
@@ -59,13 +62,16 @@ export class StoredArrive implements Watch {
     this.#counting.clear();
     this.#newestCount.clear();
     this.#due.clear();
+    this.#begun.length = 0;
   }
 
   stepped(input: Input | AnyOrder, effects: readonly Effect[]): Fault | undefined {
     const sessions = this.#sessions;
     sessions.stepped(input, effects);
+    const begun = this.#begun.splice(0);
     if (this.#isOff) return undefined;
     if (input.type === 'store.replied') this.#noteCount(input.request, input.reply);
+    for (const jid of begun) this.#noteBegun(jid, effects);
     for (const effect of effects) if (effect.type === 'store') this.#noteRequest(effect);
     // After a failure the core reads the store again at a time of its own.
     if (input.type === 'store.failed') this.paused();
@@ -79,6 +85,12 @@ export class StoredArrive implements Watch {
     this.#isUnread.set(forgotten.account, false);
     if (this.#findsFetching(forgotten.account)) return undefined;
     return { sentence: `stored messages wait for the presence of ${forgotten.jid}`, of: forgotten.jid };
+  }
+
+  #noteBegun(jid: string, effects: readonly Effect[]): void {
+    if (!effects.some((each) => each.type === 'startTimer' && each.timer.startsWith('wait '))) this.#waiting.delete(jid);
+    // A session that was saved, or has moved, brings the texts of its messages, so these need not be read.
+    if (this.#sessions.named(jid) === undefined) this.#isUnread.set(bareOf(jid), false);
   }
 
   /** Looks for a session that has begun to fetch unseen, as at another home. This visits every session of the core. */

@@ -2,6 +2,7 @@
 import type { AnyStateMachine, TagsFrom } from 'xstate';
 import { nodesOf } from '../../machines/engine/interpreter.ts';
 import { hasTag, pathOf } from '../../machines/engine/states.ts';
+import { ledgerMachine } from '../../machines/inbox/ledger.ts';
 import { readerMachine } from '../../machines/inbox/reader.ts';
 import { loginMachine } from '../../machines/sessions/login.ts';
 import { routeMachine } from '../../machines/route.ts';
@@ -18,4 +19,5 @@ function tagsOf<M extends AnyStateMachine>(machine: M) {
 export const isSession = tagsOf(sessionMachine);
 export const isRoute = tagsOf(routeMachine);
 export const isLogin = tagsOf(loginMachine);
+export const isLedger = tagsOf(ledgerMachine);
 export const isReader = tagsOf(readerMachine);

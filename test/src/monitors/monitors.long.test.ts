@@ -115,7 +115,7 @@ test('a core that says no goodbye is found, with the steps of whom it concerns (
   });
 });
 
-test("the usual steps of messages in an inbox don't displace those of a session", async () => {
+test("the steps of messages don't displace those of a session", async () => {
   const of = 'juliet@localhost/balcony';
   const stepped = (input: object) => ('element' in input && isDue ? { of, sentence: 'It is due.' } : undefined);
   const theorems = [{ name: 'due', statement: '', spec: [], begin: () => ({ premises: 0, stepped }) }];
@@ -202,16 +202,19 @@ test('a core that writes after the closing tag is found (THEOREMS T2.d)', async 
 async function write(
   then: (world: InProcess, phone: string) => void,
   tamper = (core: Core): Core => core,
-  options = {},
+  { isStoreHeld = false, ...options }: { isStoreHeld?: boolean; features?: typeof standardFeatures } = {},
 ): Promise<string[]> {
   let monitors: Monitors | undefined;
   const world = new InProcess({ ...options, around: (core) => (monitors = new Monitors(tamper(core))).core });
   for (const name of ['juliet', 'romeo']) await world.account(name);
   const [romeo] = [await world.connect('romeo', 'orchard'), await world.connect('juliet', 'phone')];
   const phone = monitors?.core.standing().at(-1)?.stream ?? '';
+  world.isStoreHeld = isStoreHeld;
   romeo.send('<message id="1" to="juliet@localhost/phone" type="chat"><body>1</body></message>');
   await world.settle();
   then(world, phone);
+  world.isStoreHeld = false;
+  await world.releaseStore();
   await world.settle();
   world.now += 1_000;
   romeo.send('<presence/>');
@@ -226,8 +229,10 @@ test('a core that forgets what never left the process is found (THEOREMS T3)', a
     world.feed({ type: 'stream.unsent', stream, stanzas });
     world.lose(stream);
   };
-  expect(await write(reset)).toEqual([]);
-  expect(await write(reset, (core) => ({ ...core, order: () => [] }))).toEqual([
+  // The core learns by an answer of the store that a message has left this socket.
+  const unconfirmed = { isStoreHeld: true };
+  expect(await write(reset, undefined, unconfirmed)).toEqual([]);
+  expect(await write(reset, (core) => ({ ...core, order: () => [] }), unconfirmed)).toEqual([
     'message 1 of romeo@localhost/orchard is neither written to a client, nor stored, nor bounced',
   ]);
 });
