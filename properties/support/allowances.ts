@@ -27,6 +27,7 @@ const others = {
   requeued: 'a login has ended without its receipt of a message, so that comes once more',
   reopened: 'the message comes again, since its client had no acknowledgements and lost its line soon after it',
   mute: 'the message comes again, since its client had no acknowledgements and was given up as silent',
+  flood: 'the message is bounced, since twice `offline.limit` earlier ones wait for a client that has no room',
   'left-aside': 'a message was set aside during a login, whose client has gone or opted out before it read the store',
   withheld: 'a client withholds its count of a message, so another may read it again under a new name',
   'of-plugin': 'a plugin has sent the message, so the history does not say what it is, or how often it comes',

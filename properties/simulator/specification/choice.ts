@@ -6,7 +6,9 @@ import type { Context } from './context.ts';
 import { outageOf } from './custody.ts';
 import type { Copy, Tracked } from './custody.ts';
 import type { Moment } from './log.ts';
-import { isForAnySession, mayBeStored } from './reach.ts';
+import { isFlooded, isForAnySession, mayBeStored } from './reach.ts';
+import { mayBeReopened } from './reopening.ts';
+import { isAvailable } from './sessions.ts';
 import type { Knowledge, Route, Session } from './sessions.ts';
 
 const isAway = ({ isDetached, isStalled }: Route): boolean => isDetached || isStalled;
@@ -39,15 +41,21 @@ function isRightful(context: Context, tracked: Tracked, { session, written, item
   const since = context.sessions.knowledgeOf(account, itself.arrived?.step ?? 0, written.step);
   const isFromStore =
     item.isDelayed && since.length > 1 && (mayBeStored(context, tracked, written.step) || itself.failures.length > 0);
-  // A carbon that waits becomes the message itself, if its session is chosen by the time of the write.
   const decided = made.at(-1);
-  const wasCopied = message.isCopied !== false && decided?.routes.some((each) => each.session === session && each.hasCarbons);
-  return since.some(({ routes, step }) => {
+  // A message has no stamp at its first write. Nor has one that has waited for its session as a carbon.
+  const isUnstamped =
+    itself.copies.every((each) => each.written.step >= written.step)
+    || (message.isCopied !== false && decided?.routes.some((each) => each.session === session && each.hasCarbons));
+  const sinceDecision = context.sessions.knowledgeOf(account, (decided?.step ?? 0) + 1, written.step);
+  return since.some((known) => {
+    const { routes } = known;
     const named = routes.find(({ jid }) => jid === message.to);
     if (named?.session === session) return true;
     if (isFromStore) return routes.some((each) => each.session === session && (each.priority ?? 0) >= 0);
     const isLate =
-      item.isDelayed || (since.length > 1 && !isForAnySession(message)) || (wasCopied && step >= (decided?.step ?? 0));
+      item.isDelayed
+      || (since.length > 1 && !isForAnySession(message))
+      || (isUnstamped && sinceDecision.includes(known));
     return isLate && (!named || isAway(named)) && bestOf(routes, 'chat').some((each) => each.session === session);
   });
 }
@@ -88,6 +96,7 @@ export function judgeChoice(context: Context, tracked: Tracked): void {
   const [skip, last] = [skipOf(context, tracked), decisions.at(-1)];
   if (skip !== undefined) return [ledgers.choice, ledgers.carbons].forEach((ledger) => ledger.skip(skip));
   if (last === undefined) return ledgers.choice.check(`nothing is decided about ${message.name}`);
+  if (isFlooded(context, tracked)) return ledgers.choice.allow('flood');
   if (message.isCopied === undefined) ledgers.carbons.skip('unspecified');
   else if (message.type !== 'error') judgeCarbons(context, tracked, last);
   const readings = itself.readings.filter(({ item }) => item.form === 'itself');
@@ -114,6 +123,25 @@ export function judgeChoice(context: Context, tracked: Tracked): void {
   else ledgers.choice.check(passed && `${message.name} is for ${passed.name}, which does not read it`);
 }
 
+/** Whether a session has had one carbon in place of a message that no client had taken from the others yet. */
+function hasLateCarbon({ sessions, premises }: Context, tracked: Tracked, session: Session): boolean {
+  const { message, account, itself, carbons } = tracked;
+  const own = itself.copies.filter((copy) => copy.session === session && copy.item.form !== 'result');
+  const step = own[0]?.written.step;
+  if (step === undefined || !message.isCopied || own.some(({ item }) => item.form !== 'carbon')) return false;
+  const hasCarbons = ({ routes }: Knowledge): boolean => routes.some((each) => each.session === session && each.hasCarbons);
+  const hasEnded = (copy: Copy): boolean =>
+    (copy.confirmed?.step ?? Infinity) < step
+    && copy.item.form === 'itself'
+    && (copy.session.jid === message.to || copy.session.statesIn(copy.written.step).every(isAvailable))
+    && !mayBeReopened(premises, copy);
+  return (
+    carbons.filter((each) => each === session).length === 1
+    && sessions.knowledgeOf(account, step, step).some(hasCarbons)
+    && (itself.failures.length > 0 || !itself.copies.some(hasEnded))
+  );
+}
+
 /** One obligation for each other session that the two accounts had, and one for all the rest. */
 function judgeCarbons(context: Context, tracked: Tracked, last: Knowledge): void {
   const [{ sessions, ledgers }, { message, account, itself, decisions, sender, taken = last }] = [context, tracked];
@@ -134,7 +162,8 @@ function judgeCarbons(context: Context, tracked: Tracked, last: Knowledge): void
   concerned.delete(sender as Session);
   // While the sockets of all chosen sessions are full, a message waits with its carbons.
   const isHeld = chosen.length > 0 && chosen.every((each) => !itself.copies.some(({ session }) => session === each));
-  const wasDue = (session: Session): boolean => decisions.some((each) => isDue(session, each));
+  const wasDue = (session: Session): boolean =>
+    decisions.some((each) => isDue(session, each)) || hasLateCarbon(context, tracked, session);
   for (const session of concerned) {
     const [known, since] = session.account === account ? [received, last] : [sent, taken];
     const dues = new Set(known.map((each) => Number(isDue(session, each))));

@@ -208,6 +208,8 @@ export interface Premises {
   readonly lingerMs: number;
   /** How long stored messages wait for a client without presence; Infinity where that is switched off. */
   readonly offlineWaitMs: number;
+  /** How many messages may wait for an absent user. */
+  readonly offlineLimit: number;
   /** How late a timer of a server may fire. */
   readonly timerLatenessMs: number;
   /** The injected failures, with the time that the servers have to recover from each. */

@@ -8,8 +8,9 @@ import { firstOf } from '../skips.ts';
 import type { Skip } from '../skips.ts';
 import type { Context } from './context.ts';
 import { outageOf } from './custody.ts';
-import type { Copy, Tracked } from './custody.ts';
+import type { Copy, Custody, Tracked } from './custody.ts';
 import type { Message } from './log.ts';
+import { mayBeReopened } from './reopening.ts';
 import { isAvailable, isEligible } from './sessions.ts';
 import type { Session, State } from './sessions.ts';
 
@@ -148,6 +149,21 @@ function skipOf(context: Context, tracked: Tracked): Skip | undefined {
   });
 }
 
+/** Whether a message is bounced behind so many unreceived ones that not even a connected client gets it. */
+export function isFlooded({ premises, custodies }: Context, { account, itself }: Tracked): boolean {
+  if (itself.stored !== 'full') return false;
+  const step = itself.diverted?.step ?? Infinity;
+  const mayBeOpen = ({ arrived, stored, copies, failures }: Custody): boolean =>
+    (arrived?.step ?? Infinity) <= step
+    && stored !== 'full'
+    && (failures.length > 0 || copies.every((copy) => (copy.confirmed?.step ?? Infinity) >= step || mayBeReopened(premises, copy)));
+  const ways = [...custodies.all.values()].flatMap(({ message, account: owner, itself: way, error }) => [
+    ...(owner === account && message.isDurable ? [way] : []),
+    ...(message.from === account && message.isLasting ? [error] : []),
+  ]);
+  return ways.filter(mayBeOpen).length >= Math.max(2 * premises.offlineLimit, 1);
+}
+
 /** Judges a message at a rest. Nothing is owed for one that can't have found a recipient.
  *  @param isLast nothing may be put off any more
  *  @returns false while it may still be on its way */
@@ -159,6 +175,7 @@ export function judgeReach(context: Context, tracked: Tracked, isLast: boolean):
     ledgers.reach.allow(postponement ?? (itself.holder === undefined ? 'under-way' : absenceOf(context, tracked)));
     return postponement === undefined;
   }
+  if (isFlooded(context, tracked)) return (ledgers.reach.allow('flood'), true);
   const isDelivered =
     isRead(context, tracked)
     && itself.copies.some(({ written }) => written.step <= (itself.diverted?.step ?? Infinity));

@@ -29,7 +29,8 @@ export const statements = {
       + 'resource, at some step between its arrival and that decision.',
     unless:
       'one of the two blocks the other, or is removed; it is a chat state for an inactive client; it is not of a kind '
-      + 'that is stored, and its session ends while no other that may get it stays',
+      + 'that is stored, and its session ends while no other that may get it stays; twice `offline.limit` '
+      + 'messages wait for the user',
     excuses: LOSSES,
     spec: ['RFC 6121 §8.5.2.1.1', 'RFC 6121 §8.5.3.1', 'DESIGN D3', 'DESIGN D20'],
   },
@@ -191,6 +192,7 @@ export const statements = {
     name: 'each device that wants copies has one',
     statement:
       'A client with carbons that neither sends nor gets a chat or normal message of its user reads one copy. '
+      + 'One that asks for carbons later may read one while no available client has the message. '
       + 'Nobody reads one of a headline, or of a notification of a node.',
     unless: HINDERED,
     excuses: [],

@@ -5,8 +5,8 @@ import { conditionOf } from '../../../src/core/stanzas/error.ts';
 import { parseJid } from '../../../src/core/stanzas/jid.ts';
 import { bareOf } from '../../../src/judges/presence.ts';
 import type { Context } from '../specification/context.ts';
-import type { Custody } from '../specification/custody.ts';
 import { OUTAGES } from '../specification/custody.ts';
+import { mayBeReopened } from '../specification/reopening.ts';
 import { endOf } from '../specification/sessions.ts';
 import type { Message } from '../client/session.ts';
 import { contents } from '../client/stanzas.ts';
@@ -158,7 +158,7 @@ function judgeUnread({ custodies, sessions, premises }: Context, ledger: Obligat
 }
 
 /** What clients have read that contradicts a fate. */
-function contradictionOf(world: World, message: Message, fate: Fate, custody: Custody): string | undefined {
+function contradictionOf(world: World, { custodies, premises }: Context, message: Message, fate: Fate) {
   const conditions = (world.bounces.get(message.id) ?? []).map((error) => conditionOf(error.getChild('error')));
   const live = readingsOf(world, message).filter(({ how }) => how === 'live');
   // An occupant's client may refuse what a room has accepted.
@@ -182,8 +182,10 @@ function contradictionOf(world: World, message: Message, fate: Fate, custody: Cu
     const isRead = readingsOf(world, message).some(({ session }) => isReturned || fate.routes?.includes(session.jid));
     return isRead ? undefined : UNREAD;
   }
-  // A client that acknowledges may read a message and go before it has said so.
-  const certain = custody.readings
+  // A client that acknowledges may read a message and go before it has said so. So may one whose line dies.
+  const certain = custodies
+    .get(message.id)
+    .itself.readings.filter((copy) => !mayBeReopened(premises, copy))
     .filter(
       ({ item, session, isReturned }) =>
         item.form === 'itself' && !session.counting && !isReturned && message.target === 'account',
@@ -242,7 +244,7 @@ export const explanations: Theorem = {
           ledger.check(
             ends.some(({ reason }) => !reason || !hasCause(world, message, reason)) && `${said} without cause`,
           );
-          const contradiction = contradictionOf(world, message, fate, specified.custodies.get(message.id).itself);
+          const contradiction = contradictionOf(world, specified, message, fate);
           const isWritten = ends.length === 1 && fate.reason?.code === 'written';
           if (isWritten && contradiction === UNREAD && judgeUnread(specified, ledger, fate)) continue;
           const fault = ends.length > 1 ? said : contradiction && `${said}, but ${contradiction}`;

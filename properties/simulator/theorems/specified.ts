@@ -30,6 +30,7 @@ function premisesOf(world: World): Premises {
     drainTimeoutMs: config.drainTimeoutMs,
     lingerMs: lingerOf(config.limits),
     offlineWaitMs: typeof config.offline.waitMs === 'number' ? config.offline.waitMs : Infinity,
+    offlineLimit: config.offline.limit,
     // A timeout is rounded up to a whole millisecond.
     timerLatenessMs: world.settings.timerLatenessMs + 1,
     hasRoomFor: (account) =>

@@ -13,8 +13,6 @@ export const defaultSizes = {
   searchPage: 100,
   /** Archived messages that are read at a time to fill the history of a room, after the first page. */
   historyPage: 500,
-  /** Repeated messages that are decided about at a time: a few milliseconds of work (DESIGN D12). */
-  releaseBatch: 100,
   /** Checks that go to another domain at a time. With the pause between two batches, that is 100 a second. */
   checkBatch: 50,
   /** Routine checks of another domain for each one that probes contacts: there are more of them than of rooms. */

@@ -33,7 +33,7 @@ function historyOf(acts: Act[], profile: Partial<Profile> = {}, changes: Partial
 
 describe('each excuse', () => {
   const needing: Record<keyof typeof excuses, History> = {
-    'dead-socket': historyOf([login(JULIET), cut(JULIET, 'silence'), chat]),
+    'dead-socket': historyOf([login(JULIET), cut(JULIET, 'silence'), { ...chat, content: 'no-permanent-store' }], available),
     'slow-reader': historyOf(
       [
         login(ROMEO),
@@ -114,7 +114,10 @@ test('every excuse is a row of "What can still be lost", and the reverse', () =>
 });
 
 describe('a wrong server is refuted', () => {
-  const withoutNotes = wrongStore('note.write', () => null);
+  const withoutOpen = wrongStore('inbox.load', async (request, perform) => ({
+    ...((await perform(request)) as object),
+    open: [],
+  }));
   const ofOthers = without(/^<presence(?=[^>]* from="\w+@rooms\.)(?=[^>]* type="unavailable")(?!.*code="110")/);
   const ofContacts = without(/^<presence(?=[^>]* to="juliet@)(?=[^>]* type="unavailable")[^>]* from="nurse@/);
   const later = { ...crash, then: 130 } as const;
@@ -134,7 +137,7 @@ describe('a wrong server is refuted', () => {
         ],
         resumable,
       ),
-      withoutNotes,
+      withoutOpen,
       /^message m3 .* waits/,
     ],
     [

@@ -73,7 +73,9 @@ const refuted: Record<string, readonly [readonly Act[], (store: Store) => Store]
   ],
   'the queue of a detached session is only in memory': [
     [...detached, restart('SIGKILL')],
-    wrong(/note\.write.*unreceived/, () => null),
+    wrong(/archive\.append/, (request: { entries: object[] }, store) =>
+      store.perform({ ...request, entries: request.entries.map((each) => ({ ...each, log: undefined })) } as never),
+    ),
   ],
   'an error for a sender who has left is dropped': [
     [{ ...partition, forMs: 120_000 }, message(NURSE), { do: 'close', by: ROMEO, how: 'tag', then: 130 }],
@@ -81,8 +83,8 @@ const refuted: Record<string, readonly [readonly Act[], (store: Store) => Store]
   ],
   'the position advances before the client acknowledges': [
     [...detached, restart('SIGKILL')],
-    wrong(/note\.write.*unreceived/, (request: { text: string }, store) =>
-      store.perform({ ...request, text: request.text.replace(/"after":\d+/, `"after":${2 ** 53}`) } as never),
+    wrong(/inbox\.save/, (request: { ledger: object }, store) =>
+      store.perform({ ...request, ledger: { ...request.ledger, open: [] } } as never),
     ),
   ],
 };

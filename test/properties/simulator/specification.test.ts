@@ -63,7 +63,7 @@ function verdictsOf(judged: keyof typeof statements, log: (Event | Event[])[], h
   const premises = {
     ...{ accounts: [JULIET, ROMEO], hasArchive: true, savesSessions: false, drainTimeoutMs: 5, lingerMs: 5, failures },
     ...{ hasRoomFor: () => true, longestAbsenceMs: () => 1_000, mayBlock: () => false, wasRemoved: () => false },
-    ...{ mayBeDismissed: () => hasLimit, admins: [ROMEO], offlineWaitMs: 3, timerLatenessMs: 0 },
+    ...{ mayBeDismissed: () => hasLimit, admins: [ROMEO], offlineWaitMs: 3, timerLatenessMs: 0, offlineLimit: 1 },
   };
   const specification = new Specification(premises, Object.fromEntries(ledgers));
   const logins = [
@@ -95,6 +95,16 @@ describe('the first guarantee', () => {
     ['delivered after an opt-out', [optOut, idle, sent, told(phone, item)], ['violated']],
     ['stored in a race with a logout', [sent, consumed(phone, closingTag), stored], ['judged']],
   ])('%s', (_what, log, verdicts) => expect(verdictsOf('reach', log)).toEqual(verdicts));
+});
+
+test.each([
+  [1, 'violated'],
+  [2, undefined],
+])('a bounce for the limit of one, behind %i unreceived messages', (count, verdict) => {
+  const earlier = Array.from({ length: count }, (_, id) => messageOf(true, { id: `${id}` }));
+  const full = { type: 'committed', site, stanza: item, as: 'full' } as const;
+  const log = [...earlier.map((each) => each.sent), sent, full, ...earlier.map((each) => told(phone, each.item))];
+  expect(verdictsOf('reach', log)[count]).toBe(verdict);
 });
 
 describe('a message for the user that a detached session has', () => {
@@ -138,6 +148,7 @@ describe('what an account knows', () => {
   const [toPhone, toDesk] = [told(phone, chat.item), told(desk, chat.item)];
   const carbon = told(desk, { ...chat.item, form: 'carbon' });
   const [first, withCarbons] = [knows({ priority: 1 }), knows({ priority: 1 }, { hasCarbons: true })];
+  const shown = [consumed(phone, presence(1)), idle, first];
   const optedOut = knows({ priority: -1 });
   const full: Event = { type: 'congested', connection: phone };
   const relieved: Event = { type: 'relieved', connection: phone };
@@ -168,7 +179,9 @@ describe('what an account knows', () => {
     ['carbons', 'one copy', [withCarbons, decided, toPhone, carbon], 'judged'],
     ['carbons', 'none', [withCarbons, decided, first, toPhone], 'violated'],
     ['carbons', 'two', [withCarbons, decided, toPhone, carbon, carbon], 'violated'],
-    ['carbons', 'one that was asked for too late', [first, decided, withCarbons, toPhone, carbon], 'violated'],
+    ['carbons', 'one that was asked for before the receipt', [first, decided, withCarbons, toPhone, carbon], 'judged'],
+    ['carbons', 'one that was asked for too late', [shown, decided, toPhone, rest(), withCarbons, carbon], 'violated'],
+    ['carbons', 'one that nobody has asked for', [first, decided, toPhone, carbon], 'violated'],
   ])('%s: %s', (statement, _what, log, verdict) => {
     const verdicts = verdictsOf(statement, [login, knows({}), chat.sent, ...log]);
     expect(verdicts.find((each) => each !== 'judged') ?? verdicts[0]).toBe(verdict);

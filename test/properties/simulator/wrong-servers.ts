@@ -97,16 +97,16 @@ export const wrongStore = (
   }),
 });
 
-/** Each account's first reading of its stored messages finds none. */
+/** Each account's first loading of its ledger finds no message that waits. */
 export const forgetfulAtFirst: CheckOptions = {
   wrapStore(store) {
     const asked = new Set<string>();
     const answer = async (request: { account: string }, perform: (request: never) => unknown) => {
-      const page = (await perform(request as never)) as { messages: unknown[] };
-      const isFirst = page.messages.length > 0 && !asked.has(request.account) && asked.add(request.account);
-      return isFirst ? { ...page, messages: [], more: false } : page;
+      const ledger = (await perform(request as never)) as { open: unknown[] } | null;
+      const isFirst = ledger?.open[0] !== undefined && !asked.has(request.account) && asked.add(request.account);
+      return isFirst ? { ...ledger, open: [] } : ledger;
     };
-    return wrongStore('offline.read', answer).wrapStore!(store);
+    return wrongStore('inbox.load', answer).wrapStore!(store);
   },
 };
 
@@ -186,7 +186,7 @@ export const wrongServers: readonly (readonly [about: string, wrong: CheckOption
   ],
   [
     'has a store that keeps what was delivered',
-    wrongStore('offline.remove', () => null),
+    wrongStore('inbox.save', () => 0),
     'no message is read twice, or read and bounced',
   ],
   [
@@ -204,8 +204,8 @@ export const wrongServers: readonly (readonly [about: string, wrong: CheckOption
   ['bounces twice', twice(/^<message[^>]* type="error"/), 'no message is read twice, or read and bounced'],
   [
     'sets nothing aside',
-    wrongStore('offline.append', (request: { aside?: unknown }, perform) =>
-      request.aside ? 'stored' : perform(request as never),
+    wrongStore('inbox.save', (request: { ledger: object }, perform) =>
+      perform({ ...request, ledger: { ...request.ledger, aside: [], had: [] } } as never),
     ),
     'a client without presence takes nothing away',
   ],

@@ -382,9 +382,8 @@ test("a room's message that ends the wait brings a detached session's messages w
   expect(await faultOf(settings, { [ROMEO_DESK]: { management: 'resumption' } }, acts)).toBeUndefined();
 });
 
-test('a message that a dead socket has taken is lost, also if it is set aside later (THEOREMS T1.e)', async () => {
-  // The phone's socket confirms messages, and is reset before its client has read them. The silent desk has copies, so
-  // they are set aside as had by the phone only when its session ends.
+test('a message that a socket has taken just before a reset is not lost (THEOREMS T1.e)', async () => {
+  // The phone's socket confirms messages, and is reset before its client has read them. The silent desk has copies.
   const acts: Act[] = [
     { do: 'burst', by: JULIET, to: ROMEO_DESK, isFull: true, count: 20, then: 'rest' },
     { do: 'login', by: JULIET_DESK, then: 'rest' },
@@ -397,14 +396,13 @@ test('a message that a dead socket has taken is lost, also if it is set aside la
   const excuses = new Set<string>();
   const onOutcome = ({ number }: { number: string }, outcome: string) => void excuses.add(`${number} ${outcome}`);
   expect(await faultOf(settings, { [JULIET_DESK]: { management: 'acks' } }, acts, { onOutcome })).toBeUndefined();
-  expect(excuses).toContain('T1.e dead-socket');
+  expect(excuses).not.toContain('T1.e dead-socket');
 }, 60_000);
 
-test('a client that logs in between two slices of an offer reads the first slice first (THEOREMS T4)', async () => {
-  const sizes = { releaseBatch: 2 };
+test('a client that logs in while messages are given back reads the earlier ones first (THEOREMS T4)', async () => {
   const devices = { [ROMEO]: { roster: true } };
   const fault = await faultOf(
-    { seed: 2141811533, config: { 'offline.waitMs': false }, sizes, bufferBytes: 4096 },
+    { seed: 2141811533, config: { 'offline.waitMs': false }, bufferBytes: 4096 },
     devices,
     [
       { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },

@@ -360,7 +360,7 @@ test('a count of stored messages that a later read has outdated raises no alarm 
     { do: 'close', by: JULIET, how: 'tag', then: 'moment' },
     { do: 'read', by: JULIET, speed: 'brisk', then: 'rest' },
   ];
-  const sizes = { releaseBatch: 2, clientWindow: 2, requestAccounts: 1 };
+  const sizes = { clientWindow: 2, requestAccounts: 1 };
   const settings: Changes = { seed: 865_109_501, store: 'sqlite', sizes };
   const devices = { [JULIET]: { login: 'token', management: 'acks', presence: 0 } } as const;
   expect(await faultOf(settings, devices, acts)).toBeUndefined();
