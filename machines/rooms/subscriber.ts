@@ -1,6 +1,6 @@
 /** One user's subscription to one room (MUC/Sub). It lasts as long as her right to enter, and no event of a session or
  *  of presence reaches it. Spec: XEP-0045 §7.2, §8.2, §10.2. Not here: who may enter (core), her visits (occupant.ts),
- *  what becomes of each message (../messages/inbox.ts). @module */
+ *  what becomes of each message (../inbox/message.ts). @module */
 import { setup } from 'xstate';
 import { stepOf } from '../engine/step.ts';
 import type { Cite } from '../engine/step.ts';

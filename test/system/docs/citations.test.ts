@@ -16,7 +16,7 @@ const pagePath = /\bdocs\/(?:decisions|explanation)\/[\w-]+\.md/g;
 
 const index = read('docs/decisions/README.md');
 const design = read('docs/explanation/design.md');
-const tables = [design, read('docs/reference/delivery.md'), read('docs/reference/theorems.md')].join('\n');
+const tables = [design, read('docs/reference/theorems.md')].join('\n');
 const defined = new Set([
   ...matches(design, chapter),
   ...matches(design, /(?<=^- \*\*)A\d+/gm),

@@ -141,7 +141,7 @@ describe('site: search', () => {
   });
 
   test.each([
-    ['drain', ['reference/delivery.html#the-end-of-a-stream', 'reference/machines/route.html']],
+    ['drain', ['reference/sessions.html#the-end-of-a-stream', 'reference/machines/route.html']],
     ['offline message', ['reference/delivery.html#offline-messages-go-out-before-new-ones']],
     ['rooms', ['explanation/rooms.html', 'reference/machines/room.html']],
     ['configuration', ['reference/config.html']],
@@ -151,7 +151,7 @@ describe('site: search', () => {
     ['inspector token', ['guides/inspect-server.html#access-and-the-token']],
     ['presence machine', ['reference/machines/presence.html']],
     ['dialback', ['reference/conformance.html#xep-0220-server-dialback', 'explanation/federation.html#how-a-server-proves-its-domain']],
-    ['resumption', ['reference/delivery.html#resumption']],
+    ['resumption', ['reference/sessions.html#resumption']],
     ['test a client', ['guides/test-server.html']],
     ['backup', ['guides/backup.html']],
     ['migration', ['guides/backup.html#upgrade']],
