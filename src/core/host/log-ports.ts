@@ -99,7 +99,7 @@ export class LogPorts implements Ports {
     if (!isWritten) parcel.receipt?.(false);
   }
 
-  /** The full JID of a closed session may be another's, to which observers would attribute the step. */
+  /** The full JID of a session without a route may be another's, to which observers would attribute the step. */
   transit<M extends AnyStateMachine>(
     machine: string,
     step: Stepper<M>,
@@ -107,7 +107,7 @@ export class LogPorts implements Ports {
     event: EventFrom<M> | TimerEvent,
     session?: Resource,
   ): Step<M> {
-    if (session?.isClosed === true) return step(state, event);
+    if (session && this.#account.resources.get(session.resourcepart) !== session) return step(state, event);
     return this.#kernel.transit(machine, (session ?? this.#account).jid, step, state, event);
   }
 

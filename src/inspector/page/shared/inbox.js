@@ -30,16 +30,17 @@ export function inboxPart() {
 }
 
 /** @param {Inbox} inbox */
-function summaryOf({ size, messages, stored, aside }) {
+function summaryOf({ size, undelivered, messages, stored, aside }) {
   const waits = (/** @type {number} */ count) => `${count} ${count === 1 ? 'message waits' : 'messages wait'}`;
-  const first = size > messages.length ? `; these are the first ${messages.length}` : '';
   const sentences = [
-    size > 0 && `${size} ${size === 1 ? 'message is' : 'messages are'} owed${first}.`,
+    undelivered > 0 && `${undelivered} ${undelivered === 1 ? 'message is' : 'messages are'} owed.`,
     stored?.count && `${stored.hasMore ? 'Over ' : ''}${waits(stored.count)} in the store.`,
     aside > 0 && `Only clients without presence have had ${aside}, which the server keeps for an available one.`,
+    size > messages.length && `These are the first ${messages.length} of ${size} in memory.`,
+    stored === undefined && 'Stored messages are not listed.',
   ];
   if (!sentences[0] && !sentences[1]) sentences.unshift('No message is owed.');
-  return [...sentences, stored === undefined && 'Stored messages are not listed.'].filter(Boolean).join(' ');
+  return sentences.filter(Boolean).join(' ');
 }
 
 /** @param {Inbox['messages'][number]} message */

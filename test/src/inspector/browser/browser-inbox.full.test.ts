@@ -12,7 +12,7 @@ describe.runIf(isInstalled)('an inbox, in a browser', () => {
   });
   afterEach(() => server.stop());
 
-  test('the messages of a detached phone are listed in order, and leave when the desk has them', async () => {
+  test('the messages of a detached phone are listed in order, and are received when the desk has them', async () => {
     const romeo = await person(server, 'romeo', 'orchard');
     const phone = await person(server, 'juliet', 'phone');
     await phone.send("<presence/><enable xmlns='urn:xmpp:sm:3' resume='true'/>").hears('<enabled');
@@ -33,6 +33,7 @@ describe.runIf(isInstalled)('an inbox, in a browser', () => {
     await desk.send('<presence/>').hears('second');
     await page.locator('.row .waiting').waitFor({ state: 'hidden' });
     await inbox.getByText('No message is owed.').waitFor();
+    await inbox.getByTitle('message 2: received').waitFor();
     await page.locator('.entry', { hasText: 'save.confirmed' }).first().waitFor();
     await page.locator('.card.m-ledger .state', { hasText: 'saved' }).waitFor();
     await picture(page, 'inbox-empty');

@@ -82,7 +82,7 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     await page.getByText('Sequence diagram up to this step').click();
     await page.locator('.sequence .arrow-row', { hasText: 'drain.begun' }).waitFor();
     await web.check(page, 'trace-sequence');
-    await page.waitForURL(/#\/traces\/given\/36$/);
+    await page.waitForURL(/#\/traces\/given\/34$/);
     expect(web.complaints).toEqual([]);
   });
 
@@ -139,16 +139,16 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     const page = await web.open(`${inspector.address}#/traces/given`);
     await happens(page, 'component-1 connects');
     await page.getByLabel('Machine', { exact: true }).selectOption('route');
-    await page.getByText('3 of 38 steps').waitFor();
+    await page.getByText('3 of 36 steps').waitFor();
     await page.getByLabel('Search the steps').fill('draining');
-    await page.getByText('1 of 38 steps').waitFor();
+    await page.getByText('1 of 36 steps').waitFor();
     await page.locator('h1').focus();
     await page.keyboard.press('ArrowRight');
     await happens(page, 'juliet closes its stream');
     await page.getByLabel('Search the steps').fill('');
     await page.getByLabel('Machine', { exact: true }).selectOption('');
     await page.locator('.group button.link', { hasText: 'component-1' }).click();
-    await page.getByText('2 of 38 steps').waitFor();
+    await page.getByText('2 of 36 steps').waitFor();
     expect(web.complaints).toEqual([]);
   });
 
@@ -250,8 +250,8 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     writeFileSync(file, example('article').replace(/("step":12,.*?"label":")[^"]*/, '$1somebody does something else'));
     const [chooser] = await Promise.all([page.waitForEvent('filechooser'), page.getByRole('button', { name: 'Open a file on the right' }).click()]);
     await chooser.setFiles(file);
-    await page.getByText('The first difference is at step 12. 1 of 38 steps differs.').waitFor();
-    expect((await page.locator('.pairs > li > details > summary').allInnerTexts()).map((text) => text.split('\n')[0])).toEqual(['11 equal steps', 'First difference', '26 equal steps']);
+    await page.getByText('The first difference is at step 12. 1 of 36 steps differs.').waitFor();
+    expect((await page.locator('.pairs > li > details > summary').allInnerTexts()).map((text) => text.split('\n')[0])).toEqual(['11 equal steps', 'First difference', '24 equal steps']);
     await page.locator('.is-first .differs', { hasText: 'somebody does something else' }).waitFor();
     expect(await page.locator('.is-first .done.differs').count()).toBe(0);
     await page.getByText('11 equal steps').click();

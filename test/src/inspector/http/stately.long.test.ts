@@ -113,8 +113,8 @@ describe('stately: what is told', () => {
     });
     const root = await tool.hears(({ type, sessionId }) => type === '@xstate.actor' && sessionId === 'c1/stream');
     expect(root).not.toHaveProperty('parentId');
-    // The timers of the login may run out meanwhile.
-    const others = tool.heard.filter(({ sessionId }) => sessionId !== 'c1/login');
+    // The timers of the login and of the reader may run out meanwhile.
+    const others = tool.heard.filter(({ sessionId }) => sessionId !== 'c1/login' && sessionId !== 'c1/reader');
     expect(new Set(others.map(({ type }) => type))).toEqual(new Set(['@xstate.actor', '@xstate.snapshot']));
   });
 

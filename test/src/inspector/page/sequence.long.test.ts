@@ -53,9 +53,10 @@ describe('sequence: who tells whom', () => {
     expect(arrows.filter((arrow) => arrow.turn === turn && arrow.kind === 'event').map(told)).toEqual([
       'client → stream: stream.ended [draining]', 'stream → session: stream.ended [ended]', 'session → presence: session.ended [ended]',
       'session → route: drain.begun [closed]', 'stream → login: session.ended [complete]',
-      'route → delivery: route.closed [closed]', 'route → stream: route.closed [closed]',
+      'route → reader: session.ended [ended]', 'route → delivery: route.closed [closed]',
+      'route → stream: route.closed [closed]',
     ]);
-    expect(lifelines).toEqual(['client', 'stream', 'session', 'presence', 'route', 'delivery', 'login', 'peers']);
+    expect(lifelines).toEqual(['client', 'stream', 'session', 'presence', 'route', 'delivery', 'reader', 'login', 'peers']);
   });
 
   test('a stanza goes to the stream, an event from there, an effect to others, an answer back', async () => {
