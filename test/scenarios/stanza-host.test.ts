@@ -8,7 +8,7 @@ import { readScenario, runScenario } from './scenario.ts';
 /** What neither a stanza host nor the guide's recipes have. */
 const features = [
   ...['archive', 'blocking of stored messages', 'discovery', 'flexible retrieval', 'last activity'],
-  ...['iq behind stored messages', 'privacy lists', 'private storage', 'push', 'rooms of the same server', 'vCards'],
+  ...['privacy lists', 'private storage', 'push', 'rooms of the same server', 'vCards'],
 ];
 
 const scenarios = globSync(['*.txt', 'federated/*.txt'], { cwd: import.meta.dirname }).map((file) => {

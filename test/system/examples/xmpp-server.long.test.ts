@@ -2,7 +2,7 @@
  *  sockets and clock are simulated. Not here: real ones (test/system/package/machines.long.test.ts). @module */
 import { expect, test } from 'vitest';
 import { hearsPresence } from '../../../machines/index.ts';
-import type { SequenceRange, StoredLedger } from '../../../machines/index.ts';
+import type { StoredLedger } from '../../../machines/index.ts';
 import { checkServer, serverTheoremsWith } from '../../../properties/index.ts';
 import { serverOf } from './xmpp-server/adapter.ts';
 import { repeating, sending, skipping, storing, withSettings } from '../../src/account-host/stanzas/faults.ts';
@@ -75,19 +75,13 @@ const loading = (change: (ledger: StoredLedger) => Partial<StoredLedger>) =>
     },
   }));
 
-const fromStart = (ranges: readonly SequenceRange[]) => ranges.slice(-1).map(({ upTo }) => ({ after: 0, upTo }));
-
 test.each([
   [
     'sets nothing aside',
     serverOf(loading(({ open, aside }) => ({ open: [...open, ...aside], aside: [], had: [] }))),
     /once more/,
   ],
-  [
-    'ignores where ranges begin',
-    serverOf(loading(({ had }) => ({ had: had.map(([name, ranges]) => [name, fromStart(ranges)]) }))),
-    /does not get message 1/,
-  ],
+  ['forgets what is set aside', serverOf(loading(() => ({ aside: [], had: [] }))), /does not get message 1/],
   [
     'deletes all',
     serverOf(
@@ -96,7 +90,7 @@ test.each([
           store.saveLedger(user, { ...change, removed: change.removed.map(() => ({ after: 0, upTo: 1e9 })) }),
       })),
     ),
-    /no client has heard/,
+    /does not get message/,
   ],
   ['forgets what is open', serverOf(loading(() => ({ open: [] }))), /no client has heard/],
 ])('a store that %s is refuted', async (_, wrong, fault) => {
@@ -105,8 +99,17 @@ test.each([
 });
 
 test('a server whose bot reads old messages again under a new name is refuted', async () => {
-  // The ledger shows each name what only that name has had, so the rest seems unreceived.
-  const wrong = serverOf(loading(({ open, aside }) => ({ open: [...open, ...aside], aside: [] })));
+  let resource = '';
+  const noting = sending((event) => (event.type === 'resource.bound' && (resource = event.resource), event));
+  const forgetting = ({ open, aside, had }: StoredLedger) =>
+    had.some(([name]) => name === resource) ? {} : { open: [...open, ...aside], aside: [], had: [] };
+  const wrong = serverOf(({ store, ...options }) => {
+    const loadLedger: typeof store.loadLedger = async (user) => {
+      const ledger = await store.loadLedger(user);
+      return ledger && { ...ledger, ...forgetting(ledger) };
+    };
+    return noting({ ...options, store: { ...store, loadLedger } });
+  });
   const { failures } = await checkServer(wrong, { runs: 1, seed: 1, only: ['stored messages'] });
   expect(failures.map(({ failure }) => failure?.fault)).toEqual([
     'juliet@localhost/b logs in without presence, and gets message 1, which juliet@localhost/a has had',
