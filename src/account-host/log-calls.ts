@@ -88,14 +88,12 @@ export class LogCalls {
     if (stored !== undefined) this.#follow(stored, () => {});
   }
 
-  /** @param done is told whether the ledger was news */
-  #follow(stored: StoredLog, done: (isNews: boolean) => void, failed = (): void => {}): void {
+  #follow(stored: StoredLog, done: (ledger: StoredLedger | undefined) => void, failed = (): void => {}): void {
     const { name, queue } = this.#owner;
     const take = (given: StoredLedger | undefined): void => {
       const ledger = checkedLedger(given);
-      let isNews = false;
-      if (stored === this.#current) this.#owner.change(() => (isNews = stored.follow(ledger)));
-      done(isNews);
+      if (stored === this.#current) this.#owner.change(() => stored.follow(ledger));
+      done(ledger);
     };
     queue.add({ method: 'loadLedger', begin: () => this.#shared.store.loadLedger(name), done: take, failed });
   }
@@ -146,8 +144,8 @@ export class LogCalls {
   ): void {
     const [{ name, queue }, { log }] = [this.#owner, stored];
     let [entries, lasting, attempt]: [readonly MessageEntry[], RangeSet, Attempt?] = [[], log.lasting];
-    const again = (isNews: boolean): void => {
-      if (!isNews) throw new Error(REFUSED);
+    const again = (ledger: StoredLedger | undefined): void => {
+      if (ledger?.revision === attempt?.change?.previous) throw new Error(REFUSED);
       this.#write(stored, select, done, rejected, failed);
     };
     queue.add({

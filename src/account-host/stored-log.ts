@@ -74,17 +74,15 @@ export class StoredLog {
     };
   }
 
-  /** Follows the ledger that the store has. The log gets the messages that another process has added, within a step.
-   *  @returns false if the ledger was known already */
-  follow(ledger: StoredLedger | undefined): boolean {
-    if (ledger?.revision === this.#ledger?.revision) return false;
+  /** Follows the ledger that the store has. The log gets the messages that another process has added, within a step. */
+  follow(ledger: StoredLedger | undefined): void {
+    if (ledger?.revision === this.#ledger?.revision) return;
     // The user was removed.
     if (ledger === undefined || ledger.head < this.#head) [this.#ledger, this.sequences] = [undefined, new Sequences()];
     if (ledger?.revision.startsWith(this.#writer) === true)
       [this.sequences] = this.sequences.extended(Math.floor(this.log.needs.head), this.#head, ledger.head);
     else if (ledger !== undefined) this.#append(ledger, neededIn(ledger).difference(neededIn(this.#ledger)));
     [this.#ledger, this.#isInDoubt] = [ledger, false];
-    return true;
   }
 
   #append({ open, aside, had }: AccountLedger, added: RangeSet): void {

@@ -1,8 +1,7 @@
 /** What ten times the messages or rooms cost a program that embeds an account: `npm run bench -- --only embedding`.
- *  Each figure is the least processor time of five turns. `--before DIR` adds the `stepAccount` and the stores of
- *  another checkout. @module */
+ *  Each figure is the least processor time of five turns. `--before DIR` adds the `stepAccount` of another
+ *  checkout. @module */
 import { resolve } from 'node:path';
-import { DatabaseSync } from 'node:sqlite';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import * as machines from '../../machines/index.ts';
@@ -34,7 +33,7 @@ const stepped =
 
 function hosted(): Tell {
   const nothing = () => [];
-  const store = { append: nothing, load: nothing, delete: nothing, setAside: nothing, save: nothing, restore: nothing };
+  const store = machines.memoryAccountsStore();
   const clock = { setTimeout: nothing, clearTimeout: nothing };
   const accounts = machines.createAccounts({ store, clock, settings, perform: nothing });
   void accounts.start();
@@ -80,23 +79,6 @@ const before: typeof machines | undefined = values.before
   : undefined;
 if (before) hosts['before'] = stepped(before);
 
-const message = 'x'.repeat(200);
-
-/** Milliseconds for 1,000 appends to a user with `count` messages that wait, and as many that are set aside. Each call
- *  has one to set aside, and one for which it has no room, so both numbers stay. */
-function appendCostOf(open: (options: object) => machines.AccountsStore<string>, count: number): number {
-  const store = open({ limit: count, asideLimit: count });
-  const both = [{ message }, { message, had: ['bot'] }];
-  for (const each of both) void store.append('juliet', Array(count).fill(each));
-  const began = process.threadCpuUsage();
-  const elapsedMs = (): number =>
-    Object.values(process.threadCpuUsage(began)).reduce((sum, part) => sum + part) / 1_000;
-  let calls = 0;
-  // The clock is too coarse for less.
-  for (; elapsedMs() < 200; calls += 100) for (let call = 0; call < 100; call += 1) void store.append('juliet', both);
-  return (1_000 * elapsedMs()) / calls;
-}
-
 function print(name: string, host: string, measure: (count: number) => number): void {
   const turns = Array.from({ length: 5 }, () => sizes.map(measure));
   const costs = sizes.map((_, index) => Math.min(...turns.map((turn) => turn[index]!)));
@@ -109,12 +91,3 @@ function print(name: string, host: string, measure: (count: number) => number): 
 console.log(`Milliseconds for ${sizes.join(', ')}, and the ratio to the size before`);
 for (const [name, play] of Object.entries(cases))
   for (const [host, start] of Object.entries(hosts)) print(name, host, (count) => costOf(start, play, count));
-for (const [word, release] of [
-  ['', machines],
-  [', before', before],
-] as const) {
-  if (release === undefined) continue;
-  const sqlite = (options: object) => release.sqliteAccountsStore<string>(new DatabaseSync(':memory:'), options);
-  for (const [store, open] of Object.entries({ memory: release.memoryAccountsStore<string>, SQLite: sqlite }))
-    print('1,000 appends beside so many messages', store + word, (count) => appendCostOf(open, count));
-}

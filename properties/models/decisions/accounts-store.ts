@@ -28,6 +28,8 @@ export class SlowStore implements AccountsStore<string> {
   /** Each message that `saveLedger` has kept. */
   readonly texts: string[] = [];
   readonly calls: ((outcome: Outcome) => void)[] = [];
+  /** How many reads for Juliet have no answer. */
+  openReads = 0;
   /** Each write that has this text fails. */
   rejected: string | undefined;
   readonly #users = new Map<string, StoredUser>();
@@ -53,12 +55,12 @@ export class SlowStore implements AccountsStore<string> {
   }
 
   loadLedger(user: string) {
-    return this.#later(() => this.#users.get(user)?.ledger, { error: '`loadLedger`: the store has failed' });
+    return this.#read('loadLedger', user, () => this.#users.get(user)?.ledger);
   }
 
   readTexts(user: string, ranges: Ranges) {
     const read = () => this.rowsOf(user).filter(({ sequence }) => includes(ranges, sequence));
-    return this.#later(read, { error: '`readTexts`: the store has failed' });
+    return this.#read('readTexts', user, read);
   }
 
   saveLedger(user: string, change: LedgerChange<string>) {
@@ -84,6 +86,14 @@ export class SlowStore implements AccountsStore<string> {
 
   restore(): Iterable<AccountsRecord> {
     return [...this.records.values()].reverse();
+  }
+
+  #read<Result>(method: string, user: string, work: () => Result): Promise<Result> {
+    const answer = this.#later(work, { error: `\`${method}\`: the store has failed` });
+    const count = (change: number) => (): void => void (user === 'juliet' && (this.openReads += change));
+    count(1)();
+    answer.then(count(-1), count(-1));
+    return answer;
   }
 
   #isRejected(data: unknown): boolean {

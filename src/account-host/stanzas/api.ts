@@ -80,7 +80,7 @@ export interface StanzaSessionEvent {
 
 /** What has become of a message for a user of this domain. */
 export interface StanzaFate<Element extends XmlElement> {
-  /** `routed`: sessions were chosen for it, which happens again if all of them end without it. Exactly one of the
+  /** `routed`: sessions were chosen for it, which is told again for one that takes it later. Exactly one of the
    *  others is its last: a client has it, the store has it, its sender gets an error, or a rule says to drop it.
    *  Nothing is told when a stored message goes out. */
   readonly fate: 'routed' | 'delivered' | 'stored' | 'returned' | 'dropped';
@@ -183,7 +183,7 @@ export interface StanzaClient<Element extends XmlElement> {
 export interface StanzaHost<Element extends XmlElement> {
   /** Put this XML among the stream features that follow the login. */
   readonly features: string;
-  /** Takes over what the last process has left: contacts and rooms get its goodbyes, and its messages go to the store.
+  /** Takes over what the last process has left: contacts and rooms get its goodbyes.
    *  Call it once, before all else. It rejects with what the store's `restore` throws, and may then be called again. */
   start(): Promise<void>;
   /** Takes over a connection whose user has logged in. Call it when you send those features. From then on, write
