@@ -23,7 +23,8 @@ export type * from './records.ts';
 
 /** Every request, and the reply that belongs to it. What an account has goes with it; to write a roster, a document or lists for one that
  *  does not exist is refused: the promise rejects. Versions of a roster and sequences of messages grow, and none comes again for the same
- *  address, also when its account was removed and made anew (RFC 6121 §2.6): let a new account go on above the highest of all removed ones. */
+ *  address, also when its account was removed and made anew (RFC 6121 §2.6): let a new account go on above the
+ *  highest of all removed ones. */
 export interface StoreOperations
   extends ArchiveOperations, BackendOperations, ConversationOperations, EventOperations, InboxOperations,
     NodeOperations, NoteOperations, OfflineOperations, RoomOperations, SharedOperations {

@@ -31,7 +31,10 @@ export const waiting = operation({
     const { open = [], aside = [] } = (await store.perform({ op: 'inbox.load', account })) ?? {};
     const [oldest] = (await store.perform({ op: 'inbox.read', account, positions: open, maxBytes: 0 })).messages;
     const since = context.now() - retentionMs(context.config().offline.asideDays);
-    const counts = { count: new RangeSet(open).size, ...(await countAside(store, account, new RangeSet(aside), since)) };
+    const counts = {
+      count: new RangeSet(open).size,
+      ...(await countAside(store, account, new RangeSet(aside), since)),
+    };
     return { ...counts, ...(oldest && { oldest: timeText(oldest.at) }) };
   },
 });

@@ -62,7 +62,9 @@ export function joined(group: readonly Sendable[]): {
     return [entries.index, entries.rows, (entries.rows += rows)];
   });
   return {
-    texts: sent.map((each) => (typeof each === 'string' ? each : `{"op":"archive.rows","rows":[${each.texts.join()}]}`)),
+    texts: sent.map((each) =>
+      typeof each === 'string' ? each : `{"op":"archive.rows","rows":[${each.texts.join()}]}`,
+    ),
     split: (answers) =>
       places.map(([index, from, to]) => {
         if (from === undefined) return answers[index];

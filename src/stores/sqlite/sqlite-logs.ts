@@ -63,8 +63,7 @@ export const isOpenSql = `
 /** A column with the positions of the rows that meet a condition; {@link listsIn} reads it, and sorts them
  *  at less cost than SQLite would.
  *  @internal */
-export const listSql = (condition: string): string =>
-  `json_group_array(sequence) FILTER (WHERE ${condition})`;
+export const listSql = (condition: string): string => `json_group_array(sequence) FILTER (WHERE ${condition})`;
 
 /** @internal */
 export const listsIn = <Name extends string>(row: object = {}): Record<Name, number[]> =>

@@ -78,7 +78,7 @@ test('a room has its history with the old ids, and a moderator can remove an old
   expect([archive.match(/r\d €/g), archive]).toEqual([['r1 €', 'r3 €'], expect.stringContaining('id="r2"')]);
 });
 
-test('an export has the messages that wait or are set aside in the archive alone, unless they are too old', async () => {
+test('an export has the stored messages that only the archive has, unless they are set aside too long', async () => {
   const { store } = await imported({ a: serverData('<user name="juliet" password="secret"/>') });
   const entries = ['too old', 'set aside', 'waiting'].map((body, index) => {
     const xml = `<message><body>${body}</body></message>`;

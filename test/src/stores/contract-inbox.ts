@@ -167,7 +167,10 @@ export function inboxContract(perform: Store['perform']): void {
     expect(await save({ head: 204, aside: upTo(204) }, bounds)).toBe(1);
     await log(205);
     await save({ head: 205, aside: upTo(205) }, bounds);
-    expect([(await positions()).slice(200), await count()]).toEqual([[202, 203, 204, 205], { exists: true, offline: 0 }]);
+    expect([(await positions()).slice(200), await count()]).toEqual([
+      [202, 203, 204, 205],
+      { exists: true, offline: 0 },
+    ]);
     await save({ head: 205, aside: upTo(202) }, bounds);
     expect([(await positions()).slice(200), await texts()]).toEqual([[202, 204, 205], []]);
   });

@@ -210,6 +210,13 @@ describe('a node with a fault is found out, by few requests', () => {
   });
 });
 
+const readAll = { op: 'offline.read', after: 0, maxBytes: 1e9 } as const;
+
+const savingWithout = (set: 'aside' | 'had') => (): Store =>
+  faulty((request, store) =>
+    request.op === 'inbox.save' ? store.perform({ ...request, ledger: { ...request.ledger, [set]: [] } }) : undefined,
+  );
+
 describe('a store with a fault is found out, by few requests', () => {
   test.each<[string, string, () => Store]>([
     ['keeps no messages', 'offline.append', () => faulty((request) => (request.op === 'offline.append' ? Promise.resolve('stored') : undefined))],
@@ -225,15 +232,13 @@ describe('a store with a fault is found out, by few requests', () => {
         return store.perform(request).then(() => (versions.set(request.account, version), version));
       });
     }],
-    ['forgets what is to be set aside', 'aside', () => faulty((request, store) =>
-      (request.op === 'inbox.save' ? store.perform({ ...request, ledger: { ...request.ledger, aside: [] } }) : undefined))],
-    ['forgets who has had it', 'had', () => faulty((request, store) =>
-      (request.op === 'inbox.save' ? store.perform({ ...request, ledger: { ...request.ledger, had: [] } }) : undefined))],
+    ['forgets what is to be set aside', 'aside', savingWithout('aside')],
+    ['forgets who has had it', 'had', savingWithout('had')],
     ['archives no positions', '', () => faulty((request, store) => (request.op === 'archive.append'
       ? store.perform({ ...request, entries: request.entries.map((entry) => ({ ...entry, log: undefined as never })) })
       : undefined))],
     ['lets what is set aside count', '"offline":', () => faulty((request, store) => (request.op === 'account.read'
-      ? Promise.all([store.perform(request), store.perform({ ...request, op: 'offline.read', after: 0, maxBytes: 1e9 })])
+      ? Promise.all([store.perform(request), store.perform({ ...request, ...readAll })])
         .then(([reply, { messages }]) => ({ ...reply, offline: messages.length }))
       : undefined))],
     ['answers after it was closed', 'after it was closed', () => ({ perform: (each) => memoryStore().perform(each), close: async () => {} })],

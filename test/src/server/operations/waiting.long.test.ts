@@ -35,7 +35,13 @@ test('messages that only the archive has are counted, unless they are set aside 
   const { server, admin } = await administered({ store, offline: { asideDays: 2 } });
   await server.accounts.create('juliet', 'secret');
   const times = [5, 3, 1, 0].map((days) => Date.now() - days * 86_400_000);
-  const entries = times.map((at, index) => ({ owner, peer: owner, at, xml: '<message/>', log: { position: index + 1 } }));
+  const entries = times.map((at, index) => ({
+    owner,
+    peer: owner,
+    at,
+    xml: '<message/>',
+    log: { position: index + 1 },
+  }));
   await store.perform({ op: 'archive.append', entries });
   await setAside((request) => store.perform(request), owner, { upTo: 3 });
   expect(await admin.accounts.waiting({ account: 'juliet' })).toMatchObject({ count: 1, setAside: 1, hasMore: false });

@@ -87,7 +87,8 @@ function indexRooms(): void {
 }
 
 async function migrateSteps(): Promise<void> {
-  const heldBy = (script: string, hold: string): string => script.split(';').toSpliced(Number(round), 0, hold).join(';');
+  const heldBy = (script: string, hold: string): string =>
+    script.split(';').toSpliced(Number(round), 0, hold).join(';');
   if (place.startsWith('postgres:')) {
     const list = postgres.migrations as string[];
     list[list.indexOf(inPostgres)] = heldBy(inPostgres, 'SELECT pg_sleep(600)');
