@@ -65,7 +65,8 @@ export function acknowledgeCopy(copy: Copy): void {
 /** The kernel has taken a copy for a client without acknowledgements. That stays in doubt while its text can be had. */
 export function confirmCopy(copy: Copy): void {
   const { reader, entry, position } = copy;
-  const { inbox, session, login } = reader;
+  const { inbox, session, loginSize } = reader;
+  const login = reader.login && loginSize < (inbox.ports.limits.login ?? Infinity) ? reader.login : undefined;
   const isCertain =
     inbox.needs.hasHad(session.resourcepart, position)
     && !inbox.readers.some((each) => isNamesake(each, reader) && each.recent.has(position));
@@ -76,6 +77,7 @@ export function confirmCopy(copy: Copy): void {
   if (login === undefined) return removeCopy(copy);
   setStage(copy, 'confirmed');
   login.push(copy);
+  reader.loginSize += entry.size;
   inbox.toCollect.push(entry);
 }
 

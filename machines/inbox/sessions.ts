@@ -64,7 +64,7 @@ function forgetHidden({ readers }: Inbox): void {
 /** Others may take a detached login's messages. If its client resumes, the first acknowledgement covers them. */
 function withdrawLogin(reader: Reader, copies: readonly Copy[]): void {
   reopen(reader);
-  reader.login = [];
+  [reader.login, reader.loginSize] = [[], 0];
   for (const copy of copies) setStage(copy, 'sent');
   reader.uncounted = reader.uncounted.concat(copies);
 }
@@ -84,7 +84,7 @@ export function noteFilterChanged(reader: Reader): void {
 export function repeatLogin(reader: Reader): void {
   if (reader.login === undefined) return;
   reopen(reader);
-  reader.login = [];
+  [reader.login, reader.loginSize] = [[], 0];
   for (const copy of copiesOf(reader)) {
     if (!isUnsent(copy)) copy.repeats += 1;
     setStage(copy, 'held');

@@ -124,6 +124,8 @@ export class Reader {
   hasMarginTimer = false;
   /** While its login is in doubt (DESIGN D22), all copies that the kernel has confirmed. */
   login: Copy[] | undefined;
+  /** The size of those. */
+  loginSize = 0;
   /** Its client has sent an element during that login, and has not enabled acknowledgements. */
   isListening = false;
   /** Such copies after the line was lost. The first acknowledgement covers them. */
@@ -157,6 +159,8 @@ export interface Limits {
   readonly names: number;
   /** How many texts are read at a time. */
   readonly page: number;
+  /** The size of the texts that a login keeps. Of further ones, only the archived can be written again. */
+  readonly login?: number;
   /** Otherwise a client without presence uses a message up. */
   readonly setsAside: boolean;
 }

@@ -32,6 +32,8 @@ import { readTexts, saveLedger } from '../messages/log/storage.ts';
 
 const MOST_NAMES = 32;
 const MOST_PER_READ = 1_000;
+/** In characters. */
+const MOST_PER_LOGIN = 4_194_304;
 
 export class LogPorts implements Ports {
   readonly #kernel: Kernel;
@@ -45,7 +47,8 @@ export class LogPorts implements Ports {
   /** The configuration can change while the server runs. */
   get limits(): Limits {
     const waiting = this.#kernel.config.offlineLimit;
-    return { waiting, names: MOST_NAMES, page: MOST_PER_READ, setsAside: this.#account.canSetAside };
+    const setsAside = this.#account.canSetAside;
+    return { waiting, names: MOST_NAMES, page: MOST_PER_READ, login: MOST_PER_LOGIN, setsAside };
   }
 
   canWrite(session: Resource): boolean {

@@ -24,9 +24,14 @@ import { announce, announceDelivered, announceReturned } from './announce.ts';
 import { MessageEntry, sessionOf } from './entry.ts';
 import type { ParcelEntry } from './entry.ts';
 
-/** Whether less than a page is on its way to a session. */
-export const hasRoomForPage = ({ config }: Kernel, { outbox, socket }: Resource): boolean =>
-  ((outbox ?? socket)?.length ?? 0) < pageLengthOf(config);
+/** Whether less than a page is on its way to a session. A client may withhold its count of what it has read, and is
+ *  never asked for a count that lacks only stanzas without a receipt (DESIGN D16). */
+export function hasRoomForPage({ config }: Kernel, { outbox, socket }: Resource): boolean {
+  const page = pageLengthOf(config);
+  if (((outbox ?? socket)?.length ?? 0) < page) return true;
+  if (outbox === undefined) return false;
+  return [...outbox.unread, ...outbox.waiting].reduce((sum, { xml }) => sum + xml.length, 0) < page;
+}
 
 export function writeCopy(kernel: Kernel, copy: Copy): void {
   if (copy.entry instanceof MessageEntry) writeMessage(kernel, copy, copy.entry);

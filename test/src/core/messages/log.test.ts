@@ -150,3 +150,34 @@ test('a message whose addressee leaves while the archive takes it goes live to a
   expect([String(await phone.next()).includes('<delay'), fates]).toEqual([false, ['delivered']]);
   await world.dispose();
 });
+
+test('a client that withholds its count, and answers pings, gets every page (DESIGN D16)', async () => {
+  const world = new InProcess({ config: { pageLength: 1 } });
+  for (const name of ['juliet', 'romeo']) await world.account(name);
+  const romeo = await world.connect('romeo', 'orchard');
+  for (const id of ['1', '2', '3']) romeo.send(`<message id="${id}" to="juliet@localhost"><body>.</body></message>`);
+  const [phone, ids] = [await world.connect('juliet', 'phone'), [] as unknown[]];
+  phone.send(`${RESUMABLE}<presence/>`);
+  for (let round = 0; round < 10; round += 1) {
+    for (let next; (next = await phone.next().catch(() => undefined)) && next !== 'closed';) {
+      if (next.name === 'message') ids.push(next.attrs.id);
+      else if (next.name === 'r') phone.send('<a xmlns="urn:xmpp:sm:3" h="0"/>');
+      else if (next.getChild('ping')) phone.send(`<iq type="result" id="${next.attrs.id}"/>`);
+    }
+    await world.pass(2_000);
+  }
+  expect(ids).toEqual(['1', '2', '3']);
+  await world.dispose();
+});
+
+test('a silent login keeps no more than 4 MiB of texts', async () => {
+  const world = new InProcess({ config: { archive: {} } });
+  for (const name of ['juliet', 'romeo']) await world.account(name);
+  const [romeo] = [await world.connect('romeo', 'orchard'), await world.connect('juliet', 'script')];
+  for (let n = 0; n < 40; n += 1) {
+    romeo.send(`<message to="juliet@localhost/script" type="chat"><body>${'x'.repeat(200_000)}</body></message>`);
+    await world.settle();
+  }
+  expect([...world.core.places()].filter(({ machine }) => machine === 'message')).toHaveLength(21);
+  await world.dispose();
+});
