@@ -43,11 +43,8 @@ const silentWhileAvailable = dropping(
   (effect, _, { isAvailable }) => isSend(effect, /^<iq[^>]*type="error"/) && [...isAvailable.values()].includes(true),
 );
 
-/** Has the store forget what it is asked to set aside: whoever connects first takes it away from everybody else. */
-const forgetful: CoreMaker = tampered(() => (effects) => effects.map((effect) => {
-  if (effect.type !== 'store' || effect.operation.op !== 'inbox.save') return effect;
-  return { ...effect, operation: { ...effect.operation, ledger: { ...effect.operation.ledger, aside: [], had: [] } } };
-}));
+/** Sets nothing aside: whoever connects first takes a message away from everybody else. */
+const forgetful: CoreMaker = (config) => realCore({ ...config, asideTime: 0 });
 
 const withoutFates: CoreMaker = (config) => {
   const core = realCore(config);

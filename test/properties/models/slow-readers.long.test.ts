@@ -21,7 +21,7 @@ const neverPauses: RunOptions = {
 };
 
 describe.each([
-  { model: fullSocket, wrong: ignoring(/congested/), fault: /^the end of/ },
+  { model: fullSocket, wrong: ignoring(/congested/), fault: /^juliet\S+ reads/ },
   { model: firstPresence, wrong: without(/^<presence .*<status>/), fault: /^the phone reads/ },
   { model: accountLimit, wrong: without(/resource-constraint/), fault: /^stream errors/ },
   { model: serverLimit, wrong: neverPauses, fault: /^not read from/ },

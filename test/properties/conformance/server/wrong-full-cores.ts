@@ -1,7 +1,7 @@
 /** Wrong servers for `checkServer`: our own core, each with one mistake that an embedder may make. @module */
 import type { ServerPart } from '../../../../properties/conformance/server/report.ts';
 import { defaultDelays } from '../../../../src/core/config/config.ts';
-import type { OfflinePage } from '../../../../src/core/store/store.ts';
+import type { StoreReply } from '../../../../src/core/store/store.ts';
 import type { Mutation, Wire } from './full-core.ts';
 
 type WrongServer = readonly [part: ServerPart, mistake: string, make: () => Mutation, fault: RegExp];
@@ -42,7 +42,7 @@ const stored: readonly WrongServer[] = [
   [
     'stored messages',
     'they are never deleted',
-    () => ({ store: (request, perform) => (request.op === 'offline.remove' ? null : perform(request)) }),
+    () => ({ store: (request, perform) => (request.op === 'inbox.save' ? 0 : perform(request)) }),
     /has received before|read twice/,
   ],
   [
@@ -50,8 +50,8 @@ const stored: readonly WrongServer[] = [
     'the newest comes first',
     () => ({
       store(request, perform) {
-        if (request.op !== 'offline.read') return perform(request);
-        const page = perform(request) as OfflinePage;
+        if (request.op !== 'inbox.read') return perform(request);
+        const page = perform(request) as StoreReply<'inbox.read'>;
         const texts = page.messages.map(({ xml }) => xml).reverse();
         return { ...page, messages: page.messages.map((message, place) => ({ ...message, xml: texts[place] })) };
       },
