@@ -98,13 +98,16 @@ describe('imports', () => {
     expect(reachedFrom(['machines/whether.ts'])).toEqual(['machines/vocabulary.ts']);
   });
 
-  test('delivery has no way back into the kernel, and nobody else changes a backlog or a cursor', () => {
-    const layers = 'deliver receipts entries held stored offline unreceived report'.split(' ');
+  // Only the core can read the state of a handoff, so it restores a log itself.
+  const movedLog = 'src/core/homes/moved-log.ts';
+
+  test('delivery has no way back into the kernel, and nobody else changes a log', () => {
+    const layers = 'deliver receipts entries held offline unreceived report'.split(' ');
     const own = [...layers.map((name) => `src/core/messages/${name}.ts`), 'src/core/kernel/write.ts'];
     expect(own.filter((file) => importsOf(file).includes('src/core/kernel/kernel.ts'))).toEqual([]);
     const delivery = ['src/core/messages', 'src/core/state', 'src/core/host'];
-    const others = files.filter((file) => isIn(file, 'src/core') && !isIn(file, ...delivery));
-    const changes = /\bcursor\b(?!'|\.save|\.restore)|\binbox\.(hold|release)/;
+    const others = files.filter((file) => isIn(file, 'src/core') && !isIn(file, ...delivery) && file !== movedLog);
+    const changes = /\b(reader|log)\??\.[\w.]+ [-+|&?]*= |\bneeds\.(append|advance|noteHad)/;
     expect(others.filter((file) => changes.test(withoutComments(sourceOf(file))))).toEqual([]);
   });
 
@@ -112,7 +115,7 @@ describe('imports', () => {
     const core = files.filter((file) => isIn(file, 'src/core'));
     const users = core.filter((file) => loadsRules(sourceOf(file)));
     expect(users).toContain('src/core/host/inboxes.ts');
-    expect(users.filter((file) => !isIn(file, 'src/core/host'))).toEqual([]);
+    expect(users.filter((file) => !isIn(file, 'src/core/host', 'src/core/messages/log'))).toEqual([movedLog]);
     const between = files.filter((file) => isIn(file, 'src/core/host', 'machines/account'));
     expect(between.filter((file) => /^export [{*]/m.test(sourceOf(file)))).toEqual([]);
   });
@@ -124,7 +127,7 @@ describe('imports', () => {
     ['await import(PATH);', true],
     ['import type { Host } from PATH;', false],
   ])('that check says of %j: %s', (line, isFound) => {
-    expect(loadsRules(line.replace('PATH', "'../machines/messages/order/held.ts'"))).toBe(isFound);
+    expect(loadsRules(line.replace('PATH', "'../machines/inbox/accept.ts'"))).toBe(isFound);
   });
 
   test('no host makes a step of its own code: it sends an event (decision 0043)', () => {
@@ -170,7 +173,7 @@ describe('the centre and its modules (DESIGN D31)', () => {
     const own = core.filter((file) => isIn(file, 'src/core/modules') && !file.includes('/retrieval/'));
     const inner = /\b(Entry|Copy|isCopy|neededBy|inboxes\.admit|socket|early)\b|\baccount\.inbox\b|\binbox\.entries\b/;
     expect(own.filter((file) => inner.test(withoutComments(sourceOf(file))))).toEqual([]);
-    expect(own.filter((file) => importsOf(file).some((target) => isIn(target, 'machines/messages')))).toEqual([]);
+    expect(own.filter((file) => importsOf(file).some((target) => isIn(target, 'machines/inbox')))).toEqual([]);
   });
 
   test('the kernel gains no field, since state belongs to the part that uses it', () => {
@@ -301,9 +304,10 @@ function reachedFrom(sources: readonly string[]): string[] {
   return [...reached];
 }
 
-/** Whether a source takes more than types from machines/messages. */
+/** Whether a source takes more than types from the files of machines/inbox that advance a log. */
 function loadsRules(source: string): boolean {
-  return /'[./]+\/machines\/messages\//.test(source.replace(/^(import|export) type \{[^;]*;/gm, ''));
+  const values = source.replace(/^(import|export) (type \{[^;]*|\{ isIdle \}.*);/gm, '');
+  return /'[./]+\/machines\/inbox\/(accept|receipts|sessions|settle|steps|storage|writer)\./.test(values);
 }
 
 function withoutComments(text: string): string {

@@ -6,7 +6,7 @@ import type { Inbox } from '../../../machines/inbox/state.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { StreamId } from '../input.ts';
 import type { InboxMessage, Parcel } from './parcel.ts';
-import type { Account, Resource } from './resources.ts';
+import type { Account, Resource, Stream } from './resources.ts';
 
 export interface Inboxes {
   /** The resource that each connection has bound, until `stream.lost`. A connection outlives its stream and its route
@@ -20,6 +20,8 @@ export interface Inboxes {
   unsentLength: number;
 
   createLog(account: Account, ledger: LoadedLedger): Inbox;
+  /** A session that is about to be bound. The log counts it from now on. */
+  createResource(account: Account, resourcepart: string, stream: Stream): Resource;
 
   /** Sends a session a stanza; while the session is held back, in its turn. */
   put(resource: Resource, parcel: Parcel): void;

@@ -26,7 +26,7 @@ export class Lifecycle extends MachineRunner<TransportMachine> {
   }
 
   get awaitsClosingTag(): boolean {
-    return this.snapshot.matches({ ending: 'closed' });
+    return !this.isSending && !this.isDiscarding && !this.isGone;
   }
 
   get isGone(): boolean {
