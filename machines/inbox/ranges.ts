@@ -44,6 +44,10 @@ export function union(ranges: readonly SequenceRange[]): Ranges {
   return merged;
 }
 
+/** The set of some numbers. */
+export const rangesOf = (positions: readonly number[]): Ranges =>
+  union(positions.map((upTo) => ({ after: upTo - 1, upTo })));
+
 export function intersection(first: Ranges, second: Ranges): Ranges {
   const common = [];
   for (let [i, j] = [0, 0]; ;) {

@@ -2,7 +2,7 @@
  *  gone stays in it as a hole, so whatever is counted or listed is a text within its ranges. Not here: what the
  *  requests mean (core/store/inbox-operations.ts). @module */
 import type { LedgerRecord, LoadedLedger } from '../../machines/inbox/needs.ts';
-import { includes, intersection, lastOf, union, type Ranges } from '../../machines/inbox/ranges.ts';
+import { includes, intersection, lastOf, rangesOf, union, type Ranges } from '../../machines/inbox/ranges.ts';
 import type { LogMessage } from '../core/store/inbox-operations.ts';
 import type { OfflineMessage, OfflinePage, StoreOperations, StoreReply } from '../core/store/store.ts';
 import { pageOf } from './operations.ts';
@@ -16,10 +16,6 @@ export const mostChecked = 1_000;
 
 /** @internal */
 export const behind = (after: number): Ranges => [{ after, upTo: Number.MAX_SAFE_INTEGER }];
-
-/** @internal */
-export const rangesOf = (positions: readonly number[]): Ranges =>
-  union(positions.map((upTo) => ({ after: upTo - 1, upTo })));
 
 /** The positions that no client has received.
  *  @internal */

@@ -1,12 +1,11 @@
 /** Random requests for an account's log. Their positions are drawn as small numbers, and then fitted to the history.
  *  @module */
 import * as fc from 'fast-check';
-import { intersection, prefix, type Ranges } from '../../../machines/inbox/ranges.ts';
+import { intersection, prefix, rangesOf, type Ranges } from '../../../machines/inbox/ranges.ts';
 import type { BareJid } from '../../../machines/vocabulary.ts';
 import type { InboxOperations } from '../../../src/core/store/inbox-operations.ts';
 import type { SharedText } from '../../../src/core/store/shared-operations.ts';
 import type { StoreRequest } from '../../../src/core/store/store.ts';
-import { rangesOf } from '../../../src/stores/ledger.ts';
 
 /** A drawn request is about so many of the account's last positions. */
 const WINDOW = 8;

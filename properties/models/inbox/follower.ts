@@ -9,7 +9,7 @@ import { Entry, Inbox } from '../../../machines/inbox/state.ts';
 import type { Copy, Ports, Reader, Save, Session } from '../../../machines/inbox/state.ts';
 import { expireInbox, isIdle, loseText, takeSaved, takeTexts } from '../../../machines/inbox/storage.ts';
 import { whetherToBare, whetherToFull } from '../../../machines/whether.ts';
-import { rangesOf } from '../../../src/stores/ledger.ts';
+import { rangesOf } from '../../../machines/inbox/ranges.ts';
 import { Failure } from './judge.ts';
 import { NAMES, PAGE, WINDOW } from './reference/protocol.ts';
 import type { AccountEvent, Effect, Event, Link, Loaded, Message, SessionEvent } from './reference/protocol.ts';

@@ -1,10 +1,10 @@
 /** The logs of the store in memory. Not here: what the requests mean (core/store/inbox-operations.ts), the other
  *  requests for stored messages (memory-offline.ts). @module */
-import { includes, intersection, type Ranges } from '../../../machines/inbox/ranges.ts';
+import { includes, intersection, rangesOf, type Ranges } from '../../../machines/inbox/ranges.ts';
 import type { ArchiveEntry } from '../../core/store/archive-operations.ts';
 import type { LogMessage, UnsavedText } from '../../core/store/inbox-operations.ts';
 import { addressed } from '../../core/store/shared-operations.ts';
-import { listedIn, loadedLedger, logPage, mostChecked, neededIn, openIn, rangesOf, surplusOf } from '../ledger.ts';
+import { listedIn, loadedLedger, logPage, mostChecked, neededIn, openIn, surplusOf } from '../ledger.ts';
 import type { Save } from '../ledger.ts';
 import type { OperationsOf } from '../operations.ts';
 import { indexAfter, type Kept } from './memory-archive.ts';

@@ -2,7 +2,8 @@
  *  other requests need too (logs.ts). @module */
 import type { LogMessage } from '../../core/store/inbox-operations.ts';
 import { messageTimeSql } from '../archive.ts';
-import { ledgerIn, listedIn, loadedLedger, logPage, mayDeferBounds, mostChecked, rangesOf, rowOf } from '../ledger.ts';
+import { rangesOf } from '../../../machines/inbox/ranges.ts';
+import { ledgerIn, listedIn, loadedLedger, logPage, mayDeferBounds, mostChecked, rowOf } from '../ledger.ts';
 import type { Found, LedgerRow } from '../ledger.ts';
 import { held } from './archive.ts';
 import { entriesInRange, forRanges, lastUncounted, openRanges, ownerId, within } from './logs.ts';

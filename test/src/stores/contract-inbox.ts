@@ -1,8 +1,8 @@
 /** What the package's stores do with an account's log (DESIGN D33). @module */
 import { expect, test } from 'vitest';
-import type { Ranges } from '../../../machines/inbox/ranges.ts';
+import { rangesOf, type Ranges } from '../../../machines/inbox/ranges.ts';
 import type { Store, StoreRequest } from '../../../src/core/store/store.ts';
-import { mostChecked, rangesOf, type Save } from '../../../src/stores/ledger.ts';
+import { mostChecked, type Save } from '../../../src/stores/ledger.ts';
 import { sharingOn } from './contract-shared.ts';
 import { create, juliet as account, romeo, verona as room } from './fixtures.ts';
 

@@ -2,7 +2,7 @@
  *  @module */
 import { DatabaseSync } from 'node:sqlite';
 import { beforeEach, expect, test } from 'vitest';
-import { rangesOf } from '../../../../src/stores/ledger.ts';
+import { rangesOf } from '../../../../machines/inbox/ranges.ts';
 import { migrate, migrations } from '../../../../src/stores/sqlite/schema.ts';
 import { sqliteOperations } from '../../../../src/stores/sqlite/sqlite-operations.ts';
 import { juliet, romeo, verona } from '../fixtures.ts';
