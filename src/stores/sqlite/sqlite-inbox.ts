@@ -1,11 +1,11 @@
 /** The requests for an account's log, as SQL statements. Not here: what they mean (core/store/inbox-operations.ts),
  *  what other requests need too (sqlite-logs.ts). @module */
 import type { DatabaseSync } from 'node:sqlite';
+import { rangesOf } from '../../../machines/inbox/ranges.ts';
 import type { UnsavedText } from '../../core/store/inbox-operations.ts';
 import { messageTimeSql } from '../archive.ts';
 import { exemptSql } from '../conversations.ts';
 import { agreedUpTo, gapsIn, listedIn, loadedLedger, logPage, mayDeferBounds, mostChecked } from '../ledger.ts';
-import { rangesOf } from '../../../machines/inbox/ranges.ts';
 import { openIn, rowOf, surplusOf, type Save } from '../ledger.ts';
 import type { OperationsOf } from '../operations.ts';
 import { entriesSql, listSql, listsIn, rowsSql, type Log, type Logs } from './sqlite-logs.ts';

@@ -7,6 +7,7 @@ import { InProcess } from '../../../support/world/in-process.ts';
 test.each([
   ['before its presence', 0],
   ['after its presence', 0],
+  ['after its closing tag', 0],
   ['never', 1],
 ])('a page that a transport confirms %s leaves %i in the store at the logout', async (when, left) => {
   const world = new InProcess({
@@ -26,7 +27,10 @@ test.each([
   juliet.send('<presence/>');
   await world.settle();
   if (when === 'after its presence') confirm();
-  juliet.close();
+  if (when === 'after its closing tag') {
+    world.feed({ type: 'stream.ended', stream: 's2' });
+    confirm();
+  } else juliet.close();
   await world.pass(1_000);
   const account = 'juliet@localhost' as BareJid;
   expect((await world.store.perform({ op: 'offline.read', account, maxBytes: 10_000 })).messages).toHaveLength(left);
