@@ -275,7 +275,7 @@ describe.runIf(isInstalled)(isInstalled ? 'traces in a browser' : 'traces in a b
     const fits = (picture: string): Promise<void> => web.check(page, `trace-${name}-${picture}`, name === 'light');
     await page.getByRole('button', { name: 'Open a file…' }).waitFor();
     await fits('list');
-    await page.goto(`${new URL(inspector.address).origin}/#/traces/given/35`);
+    await page.goto(`${new URL(inspector.address).origin}/#/traces/given/33`);
     await happens(page, 'juliet closes its stream');
     await fits('article');
     await page.goto(`${new URL(inspector.address).origin}/#/traces/example:openfire-route-removed/6`);
