@@ -9,13 +9,16 @@ import { isUnsent, removeCopy } from './copies.ts';
 import { isStorable } from './needs.ts';
 import { setAside } from './receipts.ts';
 import type { Entry, Inbox, Reader } from './state.ts';
-import { endWait, noteChanged } from './steps.ts';
+import { advanceTexts, endWait, eventOf, noteChanged } from './steps.ts';
 import { secure } from './storage.ts';
 import { pump, rewind } from './writer.ts';
 
 /** Call this after each event of an inbox, and when a session can be written to again. */
 export function settle(inbox: Inbox): void {
   const { toOffer, toCollect } = inbox;
+  // Nobody is left to read for, and the timer would outlive the log.
+  const retry = inbox.readers.length === 0 ? eventOf('storeRetry', inbox.texts) : undefined;
+  if (retry !== undefined) advanceTexts(inbox, retry);
   do {
     const isChoiceDue = inbox.isChoiceDue;
     inbox.isChoiceDue = false;

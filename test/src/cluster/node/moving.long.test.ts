@@ -501,7 +501,7 @@ describe('a move that goes wrong ends as a death does (THEOREMS T11)', () => {
   });
 
   test.each([
-    ['is of a later release', '"version":1', '"version":2'],
+    ['is of a later release', '"version":2', '"version":3'],
     ['is no JSON', '"resumption":{', '"resumption":'],
     ['has an unknown state', '"available"', '"novel"'],
     ['lacks a field', '"waiting":', '"other":'],
@@ -551,13 +551,9 @@ test('handoff state of version 1 is read: the file is never written anew', async
     town.notes.perform({ op: 'note.write', shard, owner, key: HANDOFF_KEY, text: JSON.stringify(state) });
   town.now = golden[0]?.luggage.at ?? 0;
   for (const shard of [1, 3]) town.give(shard, 'n0');
-  const she = await town.logIn(juliet);
-  she.send(
-    '<resume xmlns="urn:xmpp:sm:3" previd="entropy-of-s1---the secret of the session" h="15"/>'
-      + `${chat(room, 'present', 'groupchat')}`,
-  );
-  expect(await heard(she)).toEqual(['unread', 'present']);
-  expect(messages(await town.come(nurse, 'hall', enter('nurse'))).slice(0, 2)).toEqual(['past', 'present']);
+  // Its session has ended, and its room has not.
+  expect(messages(await town.come(juliet, 'next', '<presence/>'))).toEqual(['unread']);
+  expect(messages(await town.come(nurse, 'hall', enter('nurse')))[0]).toBe('past');
 });
 
 describe('moves at arbitrary points', () => {
