@@ -47,7 +47,7 @@ test.each(endlessScopes.flatMap(withAndWithoutPresence))('renumbering commutes w
 const twoMessages = endlessScopes.find(({ open }) => open?.messages === 2) as AccountScope;
 
 test.each([
-  ['which message a name has had last', /"place":\d+/g, '"place":0'],
+  ['which page a restart repeats', /"lastPage":\[\d+\]/g, '"lastPage":[]'],
   ['that the store has a text', /"text":"safe"/g, '"text":"unsaved"'],
   ['whether a client has been available', /"isFinal":true/g, '"isFinal":false'],
 ])('one that forgets %s does not', async (_what, pattern, replacement) => {
