@@ -18,7 +18,10 @@ import type { LogRequests, StoreRequest } from './requests.ts';
 
 type SavedCopy = Pick<Copy, 'stage' | 'reason' | 'repeats' | 'isSpare' | 'isFinal'> & { readonly session: string };
 
-interface SavedEntry extends Pick<MessageEntry, 'message' | 'position' | 'arrival' | 'senders' | 'text' | 'isReceived'> {
+interface SavedEntry extends Pick<
+  MessageEntry,
+  'message' | 'position' | 'arrival' | 'senders' | 'text' | 'isReceived'
+> {
   readonly address?: string;
   readonly isUncounted?: true;
   /** The ledger's ranges don't say this of a message that is never stored. */

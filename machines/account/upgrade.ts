@@ -60,7 +60,9 @@ function entriesOf({ messages, requests }: Format1): readonly MessageEntry[] {
     unsettled.map((each) => [each.position, new MessageEntry(each.message, each.traits, each.senders, each.resource)]),
   );
   const asked = requests.flatMap(({ position = 0, message }) =>
-    message === undefined ? (entries.get(position) ?? []) : new MessageEntry(message, fromStore.traits, fromStore.senders),
+    message === undefined
+      ? (entries.get(position) ?? [])
+      : new MessageEntry(message, fromStore.traits, fromStore.senders),
   );
   return [...new Set([...asked, ...entries.values()])];
 }

@@ -15,9 +15,7 @@ const isPage = (value: unknown): boolean =>
   Array.isArray(value)
   && (value as readonly (AccountStoredMessage | undefined)[]).every(
     (each, index, all) =>
-      isCount(each?.sequence)
-      && (each?.sequence ?? 0) > (all[index - 1]?.sequence ?? 0)
-      && each?.message !== undefined,
+      isCount(each?.sequence) && (each?.sequence ?? 0) > (all[index - 1]?.sequence ?? 0) && each?.message !== undefined,
   );
 
 const isRanges = (value: unknown, head: number): boolean =>

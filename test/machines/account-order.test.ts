@@ -396,7 +396,12 @@ describe('the limits', () => {
   test('late-after-opt-out: a session that has opted out gets only the message that names it, and the others later', () => {
     const { read, allowances } = play([
       ...[logIn('phone', 'enables resumption'), chat({ to: 'phone' }), act('phone', 'loses its stream')],
-      ...[chat({ to: 'desk' }), logIn('desk', 'enables resumption'), chat(), act('desk', 'opts out', 'loses its stream')],
+      ...[
+        chat({ to: 'desk' }),
+        logIn('desk', 'enables resumption'),
+        chat(),
+        act('desk', 'opts out', 'loses its stream'),
+      ],
       ...[act('phone', 'resumes', 'opts out'), logIn('phone'), act('desk', 'resumes', 'is available')],
     ]);
     expect([read('desk'), allowances.has('late-after-opt-out')]).toEqual(['213', true]);

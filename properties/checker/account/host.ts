@@ -317,7 +317,6 @@ export class Host {
   }
 
   judgeQuiet(): void {
-    for (const client of this.world.clients.filter(isOpen).filter(isAvailable)) delete client.yetToRead;
     this.judge.quiet();
     this.#goodbyes.quiet();
   }

@@ -281,7 +281,9 @@ export class Judge {
   /** A step has asked the store to keep the text of a message that no client has received. */
   store(number: number): void {
     const [message, { clients, requests, timers, stored }] = [this.#message(number), this.#world];
-    const takers = clients.filter((client) => (stored.includes(number) ? isEligible(client) : canTake(client, message)));
+    const takers = clients.filter((client) =>
+      stored.includes(number) ? isEligible(client) : canTake(client, message),
+    );
     const isWritten = clients.some((client) => (isLive(client) || lingers(client)) && client.written.includes(number));
     if (takers.length === 0 || isWritten) return this.#verdict('T1.a reach', true);
     const isWaiting = ({ session, login }: Client): boolean =>
@@ -407,7 +409,9 @@ export class Judge {
     const hasHadLast = (some: typeof rows): boolean => some.slice(-1).every(hasHad);
     const isFromEarlier = (row: (typeof rows)[number]): boolean => settled.includes(row.message) && hasHad(row);
     const isFree = ({ message }: (typeof rows)[number]): boolean =>
-      !this.#world.clients.some((client) => client.phase === 'detached' && client.resource === this.#message(message).to);
+      !this.#world.clients.some(
+        (client) => client.phase === 'detached' && client.resource === this.#message(message).to,
+      );
     if (!rows.slice(0, -1).some((row) => isFromEarlier(row) && !isRequeued(this.#world, row.message))) return;
     const allowance = hasHadLast(rows.filter(isKept)) ? 'requeued' : hasHadLast(rows.filter(isFree)) && 'named-session';
     this.#verdict('T3 a name goes on', hasHadLast(rows) || allowance);

@@ -45,10 +45,20 @@ function scalesOf({ log, messages }: Saved, { store, requests }: World): readonl
   // Without the ledger, the first position is the one that stands for the store.
   if (offset === undefined) return [scaleOf(stored, 0), scaleOf(inMemory, STORED_HEAD - 1)];
   const all = [...inMemory, ...stored.map((sequence) => sequence + offset)];
-  return [scaleOf(all.map((position) => position - offset), 0), scaleOf(all, STORED_HEAD)];
+  return [
+    scaleOf(
+      all.map((position) => position - offset),
+      0,
+    ),
+    scaleOf(all, STORED_HEAD),
+  ];
 }
 
-export function renumberAccount(account: Saved, world: World, names: Names): [Saved, Pick<World, 'store' | 'requests'>] {
+export function renumberAccount(
+  account: Saved,
+  world: World,
+  names: Names,
+): [Saved, Pick<World, 'store' | 'requests'>] {
   const [ofStore, scale] = scalesOf(account, world);
   const { messages, log } = scalePositions(account, scale);
   const readers = log.readers.map((reader) => {

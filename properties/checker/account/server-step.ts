@@ -82,7 +82,11 @@ export const initialServerAccount: typeof initialAccount = (settings) => ({
 });
 
 /** The pure form of {@link ServerDraft}. */
-export function stepServerAccount(state: ServerState, event: ServerEvent, observerOf?: ObserverOf): AccountStep<number> {
+export function stepServerAccount(
+  state: ServerState,
+  event: ServerEvent,
+  observerOf?: ObserverOf,
+): AccountStep<number> {
   const draft = new ServerDraft(state);
   draft.observerOf = observerOf;
   const effects = draft.step(event) as readonly AccountEffect<number>[] | undefined;

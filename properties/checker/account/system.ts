@@ -55,7 +55,11 @@ class MovingAccount {
   readonly #idle: AccountState<number> | undefined;
 
   /** @param idle replaces each idle state, if it is given */
-  constructor(state: AccountState<number>, advance: typeof stepAccount<number>, idle: AccountState<number> | undefined) {
+  constructor(
+    state: AccountState<number>,
+    advance: typeof stepAccount<number>,
+    idle: AccountState<number> | undefined,
+  ) {
     this.#state = state;
     this.advance = advance;
     this.#idle = idle;

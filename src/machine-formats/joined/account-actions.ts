@@ -20,7 +20,14 @@ export interface World {
 
 /** An account beside an empty store. */
 export function worldOf(account: AccountState<string>): World {
-  return { account, ledger: { head: 0, open: [], aside: [], had: [] }, stored: [], requests: [], written: {}, count: 0 };
+  return {
+    account,
+    ledger: { head: 0, open: [], aside: [], had: [] },
+    stored: [],
+    requests: [],
+    written: {},
+    count: 0,
+  };
 }
 
 const room = 'garden';
@@ -149,7 +156,9 @@ export const actions = new Map<string, EventOf>([
 function storeAfter({ requests: [request], stored }: World): Pick<World, 'ledger' | 'stored'> {
   const { ledger, texts } = request as Extract<Request, { type: 'saveLedger' }>;
   const all = new Map([...stored, ...texts].map((each) => [each.sequence, each]));
-  const kept = [...all.values()].filter(({ sequence }) => includes(ledger.open, sequence) || includes(ledger.aside, sequence));
+  const kept = [...all.values()].filter(
+    ({ sequence }) => includes(ledger.open, sequence) || includes(ledger.aside, sequence),
+  );
   return { ledger, stored: kept.sort((one, other) => one.sequence - other.sequence) };
 }
 

@@ -33,7 +33,15 @@ const seen: Action[] = [
 const basicScenarios: Readonly<Record<string, readonly Action[]>> = {
   'nobody is there': [...stored(1), 'chat', 'store fails', 'chat state', 'headline', 'groupchat', 'normal to desk'],
   'too many messages wait': [...stored(4), ...stored(3)],
-  'stored messages come page by page': [...stored(3), ...phoneOnline, answer, 'chat', 'phone acks', answer, 'phone acks'],
+  'stored messages come page by page': [
+    ...stored(3),
+    ...phoneOnline,
+    answer,
+    'chat',
+    'phone acks',
+    answer,
+    'phone acks',
+  ],
   'stored messages need no presence': [...stored(1), 'phone binds', 'offlineWait ends', ...twice],
   'a live message waits for the stored ones': [...stored(1), 'phone binds', 'chat', ...twice],
   'a live message passes a store that is late': [...stored(1), 'phone binds', 'chat', 'readTimeout ends', ...twice],

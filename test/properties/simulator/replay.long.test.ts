@@ -20,7 +20,9 @@ async function replayed(runs: number, change: (kernel: Kernel) => void = () => {
 test('each step of a lifecycle replays through stepAccount', { timeout: 3_600_000 }, async () => {
   const { differences, compared, replayed: events } = await replayed(Number(process.env['REPLAY_RUNS'] ?? 40));
   expect(differences.slice(0, 3)).toEqual([]);
-  expect([...compared]).toEqual(expect.arrayContaining(['deliverQueue', 'deliverAnswer', 'speakForRoom', 'closeRoute']));
+  expect([...compared]).toEqual(
+    expect.arrayContaining(['deliverQueue', 'deliverAnswer', 'speakForRoom', 'closeRoute']),
+  );
   expect([...events]).toEqual(expect.arrayContaining(['resource.bound', 'stream.lost', 'timer.expired']));
 });
 

@@ -113,7 +113,9 @@ export class AccountHost implements TestedServer {
     this.#clock.increment(ms);
     for (const user of this.#users.values())
       for (const { requests } = user; requests.length > 0;) {
-        const read = this.#does('a read overtakes a write') ? requests.findIndex(({ type }) => type === 'readTexts') : 0;
+        const read = this.#does('a read overtakes a write')
+          ? requests.findIndex(({ type }) => type === 'readTexts')
+          : 0;
         this.#step(user, this.#answer(user, requests.splice(Math.max(read, 0), 1)[0]!));
       }
   }
