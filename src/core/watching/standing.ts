@@ -171,9 +171,11 @@ export function* waitingIn(kernel: Kernel, links: () => Iterable<Place>): Genera
   for (const service of kernel.services.values()) for (const place of service.places?.(0) ?? []) if (place.waiting > 0) yield place;
 }
 
-/** How many stanzas wait for a resource in its log, or for its first presence. What its list hides is not due. */
+/** How many stanzas wait for a resource in its log, or for its first presence. What its list hides is not due, and
+ *  what the archive is taking counts as a request. */
 export function heldFor({ reader, awaited }: Resource): number {
-  const isDue = (copy: Copy): boolean => isUnsent(copy) && (copy.stage === 'queued' || copy.entry.isBlocked);
+  const isDue = (copy: Copy): boolean =>
+    isUnsent(copy) && (copy.stage === 'queued' || (copy.entry.isBlocked && copy.entry.text !== 'archiving'));
   const unsent = reader === undefined || reader.unsentSize === 0 ? 0 : copiesOf(reader).filter(isDue).length;
   return (awaited?.presence.length ?? 0) + unsent;
 }
