@@ -45,22 +45,24 @@ test.for([false, true])('a stop and then a crash lose nothing, with saved sessio
   ).toBeUndefined();
 });
 
-/** A store that takes some notes about a room's events, and keeps none of them. */
-const withoutNotes = (isLost: (text: string) => boolean): CheckOptions => ({
-  ...wrongStore('note.write', (request: { text: string }, perform) =>
-    request.text.includes('"room-events"') && isLost(request.text) ? null : perform(request as never),
-  ),
-  only: [subscribers],
-});
+/** A store that takes the events of a log, and keeps none of them. */
+const withoutTexts = wrongStore('inbox.save', (request: { texts: object[] }, perform) =>
+  perform({ ...request, texts: request.texts.filter((text) => !('shared' in text)) } as never),
+);
+
+/** The same for the notes about the events that a room has yet to hand out. */
+const withoutNotes = wrongStore('note.write', (request: { text: string }, perform) =>
+  request.text.includes('"room-events"') && request.text.includes('"since"') ? null : perform(request as never),
+);
 
 test.for([
-  ['in an inbox', 29, (text: string) => !text.includes('"since"')],
-  ['on its way from the archive', 30, (text: string) => text.includes('"since"')],
-] as const)('the histories of `check` refute a server that loses an event %s in a crash', async ([, turn, isLost]) => {
+  ['in an inbox', 29, withoutTexts],
+  ['on its way from the archive', 30, withoutNotes],
+] as const)('the histories of `check` refute a server that loses an event %s in a crash', async ([, turn, wrong]) => {
   let fault: string | undefined;
   for (let seed = 1; seed <= SERVER_HISTORIES && fault === undefined; seed += 1) {
     const history = historyOf(seed);
-    if (history.settings.seed % 31 === turn) fault = (await check(history, withoutNotes(isLost)))?.fault;
+    if (history.settings.seed % 31 === turn) fault = (await check(history, { ...wrong, only: [subscribers] }))?.fault;
   }
   expect(fault).toMatch(/is subscribed, and does not read post/);
 });
