@@ -118,7 +118,10 @@ export class StoreView {
     const due = [...wanted].sort((a, b) => lastRoundOf(a) - lastRoundOf(b)).slice(0, most.accountsAtOnce);
     const read = async (account: string) => {
       rounds.set(account, this.#roundAt);
-      return [account, await readStoredAccount(this.#store, this.#config, account as BareJid, most.characters)] as const;
+      return [
+        account,
+        await readStoredAccount(this.#store, this.#config, account as BareJid, most.characters),
+      ] as const;
     };
     const results = await Promise.allSettled(due.map(read));
     const ledgers = new Map(Array.from(results.length > 0 ? this.#ledgers() : [], ({ of, stored }) => [of, stored]));

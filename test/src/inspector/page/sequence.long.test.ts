@@ -56,7 +56,9 @@ describe('sequence: who tells whom', () => {
       'route → reader: session.ended [ended]', 'route → delivery: route.closed [closed]',
       'route → stream: route.closed [closed]',
     ]);
-    expect(lifelines).toEqual(['client', 'stream', 'session', 'presence', 'route', 'delivery', 'reader', 'login', 'peers']);
+    expect(lifelines).toEqual([
+      'client', 'stream', 'session', 'presence', 'route', 'delivery', 'reader', 'login', 'peers',
+    ]);
   });
 
   test('a stanza goes to the stream, an event from there, an effect to others, an answer back', async () => {
