@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 
 const FILES = [
   'machines/{which,whether}.ts',
-  'machines/{account,messages}/**/*.ts',
+  'machines/{account,inbox,sessions}/**/*.ts',
   'src/account-host/**/*.ts',
   'src/core/**/*.ts',
   'src/cluster/node/*.ts',
@@ -23,7 +23,7 @@ export const OF_MESSAGES = 'passes on, stores, holds or drops a message';
 
 const words = {
   'consults presence': either(
-    /\b(isAvailable(ForStored)?|wasAvailable|hasOptedOut|hearsPresence|skipsSetAside)\b/,
+    /\b(isAvailable|wasAvailable|hasOptedOut|hearsPresence)\b/,
     /\.priority\b|\.presence\.hasTag/,
   ),
   'ends a route': either(
@@ -32,10 +32,11 @@ const words = {
   ),
   'handles a goodbye': /'(room\.left|answer\.\w+|speakForRooms?|closeRoute)'|\b(owingRooms|isDraining)\b/g,
   [OF_MESSAGES]: either(
-    /\b(deliver(Message|To|Copy|Copies|Written)|forwardMessage|sendCopies|(write|send)Message)\(|accept\((kernel|stanza)/,
-    /op: '(offline\.(append|share)|archive\.append)'|'(offline\.(append|share)|archive\.append)': \(|'message\.accepted'/,
-    /\b(append|keep|store)\((host|account|user|memory)|\bappend(Aside|\.run)\(|\bstore\.append\(/,
-    /\b(hold|wait|waitBehind)\((host|kernel|this)|inbox\.hold\(|\b(releaseOutput|requestOutput)\(/,
+    /\b(deliver(Message|ToLog|Written)|enterLog|forwardMessage|(write|send)Message)\(|accept\((kernel|stanza)/,
+    /op: '(offline\.(append|share)|archive\.append|inbox\.save)'|'message\.accepted'/,
+    /'(offline\.(append|share)|archive\.append|inbox\.save)': \(/,
+    /\b(append|keep|store)\((host|account|user|memory|inbox)|\b(append\.run|store\.append)\(/,
+    /\b(addCopy|removeCopy|noteUnsaved|returnToSender|releaseOutput|requestOutput)\(/,
     /\b(waiting|queue)\.(push|add)\((outbound|parcel)/,
     /\b(settle|bounce\w*|refuse(Unknown|Unstored|Removed))\((kernel|host|this\.#kernel)|: 'drop'/,
   ),

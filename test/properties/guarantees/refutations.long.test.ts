@@ -346,13 +346,13 @@ test('a backend’s error may overtake its text, which is counted', async () => 
   expect(delivery.allowances.get('behind-an-error')).toBeGreaterThan(0);
 });
 
-test('what was written again to a BOSH client that logs out in its login may come once more to the desk', async () => {
+test('what was written again to a BOSH client that logs out in its login comes once to the desk', async () => {
   const [close, toJuliet] = [{ by, does: 'close' } as const, { ...order, to: 'juliet@verona.test' }];
   const rounds = [[close], [{ ...toJuliet, by: 'nurse@mantua.test/desk' }, { ...toJuliet, by: romeo }, close]];
   const examples = underSchedulers({ traits: { [by]: ['acknowledges', 'deaf', 'bosh'] }, rounds });
   delivery.allowances.clear();
   await fc.assert(first(), { examples, numRuns: examples.length, endOnFailure: true });
-  expect(delivery.allowances.get('requeued')).toBeGreaterThan(0);
+  expect(delivery.allowances.get('requeued')).toBeUndefined();
 });
 
 test('a server that takes the second of two equal messages for a repetition is refuted', async () => {

@@ -5,14 +5,11 @@ import type { Place } from './places.ts';
  *  lines and folders may move. */
 export const unreached: Readonly<Record<string, readonly string[]>> = {
   'A client that fetches its messages is an exception of the guarantees.': [
-    'host/fetching.ts',
     'retrieval/pacing.ts',
     'retrieval/retrieval.ts',
-    "sessions/joining.ts: 'fetching'",
   ],
   'So is a client that stops reading.': [
-    'order/held.ts',
-    'host/ports.ts: Too much waits to be read',
+    'host/log-step.ts: Too much waits to be read',
     'account/host.ts: dismiss',
     'account/host.ts: stream.ended',
     'account/host.ts: isDraining',
@@ -41,7 +38,6 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     "arrive.ts: 'headline'",
     'arrive.ts: whole()',
     'request-handlers.ts: headline.deliver',
-    'host/inboxes.ts: probe',
     'presence/neighbours.ts',
     'features/privacy-lists.ts: activeList',
     'presence/subscriptions.ts: isInterested',
@@ -58,12 +54,6 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'driver/metrics.ts',
     'stanzas/inspection.ts',
   ],
-  'The inbox is no log by default.': [
-    'account/with-log/',
-    'messages/log/',
-    ...['inboxes', 'step'].map((name) => `host/log-${name}.ts`),
-  ],
-  'It reads what an older release has saved.': ['host/saved.ts: formerStateOf', 'sessions/joining.ts: wasAvailable'],
   'No invariant breaks, no effect, callback, store or node fails, and no home moves.': [
     'core/server.ts: internal-server-error',
     "driver/driver.ts: this.feed({ type: 'stream.lost",
@@ -74,7 +64,6 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'node/hosted-streams.ts: stream.lost',
     'account/restart.ts',
     'account-host/accounts.ts: closeRoute',
-    'account-host/user.ts: message.accepted',
     'stanzas/presence.ts: const isDue = (): boolean => hearsPresence',
     'homes/recovered-inbox.ts',
     'subscriptions/recovery.ts',
@@ -105,16 +94,9 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'rooms/gated.ts',
     'routing/intercept.ts: dropped',
   ],
-  'It waits for the first presence of a session, so it needs one.': ['routing/decide.ts: awaitInitialPresence'],
   'A stanza host runs its accounts in place, and on the memory store or SQLite.': [
-    'account/saved.ts',
-    'account-host/stores/postgres.ts',
     'account-host/accounts.ts: checkCall',
   ],
-  'The simulated SQLite takes its requests in batches, which set messages aside by another way.': [
-    'sqlite-offline.ts: appendAside([{ ...request',
-  ],
-  'No history lasts until an archived message expires.': ['messages/offline.ts: const again'],
   'The primary of the workers is simulated.': ['node/member.ts', 'node/node.ts: isDraining(shard'],
   'Each client here answers a closing tag and a roster push.': [
     'homes/leaving.ts: closing',
@@ -132,22 +114,11 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
   ],
   'The judges tell sessions apart by their nicks, so no two share one.': [
     'messages/accept.ts: isDraining === false',
-    'messages/accept.ts: isFirst ?',
-    'messages/deliver.ts: isSuperfluous',
-  ],
-  'Only logins that are still silent may be reading, beside a session that is away. The random walks draw that.': [
-    'routing/choose.ts: !chosen.includes(each)',
   ],
   'A history can lead there, but so seldom that the run of this seed has none.': [
     'streams/receive.ts: kernel.dismiss',
     'homes/request-handlers.ts: account.expel',
-    'offline/removals.ts: seenAvailable',
-    'messages/stored.ts: startOfflineDelivery',
-    'routing/copies.ts: isDraining && !session.isDraining',
-    'routing/decide.ts: return wait(',
     'account/host.ts: an error gets no error',
-    'host/saved-messages.ts: hold(',
-    'host/saved-messages.ts: wait(',
     'messages/accept.ts: !isRefusal(reach)',
     'messages/fate.ts: neverReturned',
     'messages/reach.ts: toNobody',

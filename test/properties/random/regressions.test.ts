@@ -110,21 +110,24 @@ test("a block may change which of a user's sessions is written to first", () => 
   expect(judge(blocksCommute, history as Parameters<typeof judge>[1], homesApart).fault).toBeUndefined();
 });
 
-test('a message that a login gives back has one fate: its new one', () => {
+test.each([
+  { what: 'a text', isTyping: false, last: 'stored' },
+  { what: 'a chat state', isTyping: true, last: 'delivered' },
+])('$what that was written to a failed login has one fate: $last', ({ isTyping, last }) => {
   const [juliet, romeo] = [clientOf('juliet', 'a'), clientOf('romeo', 'a')];
   const history = [
     ...[juliet, romeo].map((by) => ({ by, deed: { do: 'roster' } })),
     { by: juliet, deed: { do: 'hold' } },
     { by: juliet, deed: { do: 'available', priority: 0 } },
     { by: romeo, deed: { do: 'message', to: 'juliet@localhost/a', type: 'chat' } },
-    { by: juliet, deed: { do: 'message', to: 'romeo@localhost/a', type: 'chat', isTyping: true } },
+    { by: juliet, deed: { do: 'message', to: 'romeo@localhost/a', type: 'chat', isTyping } },
     { by: juliet, deed: { do: 'answer', requests: 1 } },
     { by: romeo, deed: { do: 'enable' } },
     { by: romeo, deed: { do: 'cut' } },
   ];
   const { fault, run } = judge(oneFateArchived, history as Parameters<typeof judge>[1], undefined);
   expect(fault).toBeUndefined();
-  expect(run?.fates.filter(({ id }) => id === '2').map(({ fate }) => fate)).toEqual(['dropped']);
+  expect(run?.fates.filter(({ id }) => id === '2').map(({ fate }) => fate)).toEqual([last]);
 });
 
 test('a chat state does not come again to a client because the login of another has failed', () => {

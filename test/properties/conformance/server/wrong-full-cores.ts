@@ -42,7 +42,13 @@ const stored: readonly WrongServer[] = [
   [
     'stored messages',
     'they are never deleted',
-    () => ({ store: (request, perform) => (request.op === 'inbox.save' ? 0 : perform(request)) }),
+    () => ({
+      store(request, perform) {
+        if (request.op !== 'inbox.save') return perform(request);
+        const { head } = request.ledger;
+        return perform({ ...request, ledger: { head, open: [{ after: 0, upTo: head }], aside: [], had: [] } });
+      },
+    }),
     /has received before|read twice/,
   ],
   [
