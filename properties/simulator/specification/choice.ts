@@ -111,8 +111,10 @@ export function judgeChoice(context: Context, tracked: Tracked): void {
     session.statesIn(last.step, Infinity).some(({ route }) => route === 'detached')
     || (isUnwritten(session) && session.blocks.some(({ until }) => until >= last.step));
   const mayBeScreened = (session: Session): boolean => mayPart(context, tracked) && hasWaited(session);
+  // A session that ends its opt-out takes the message after a new wait.
   const isWithdrawn = (session: Session): boolean =>
-    isUnwritten(session) && hasOptedOut(context, tracked, session, last);
+    !itself.copies.some((copy) => copy.session === session && copy.written.step <= sessions.deadlineOf(session, last))
+    && hasOptedOut(context, tracked, session, last);
   const hindrances = missing.map(
     (session) =>
       hindranceOf(context, tracked, session, last)
