@@ -19,10 +19,6 @@ export class PositionQueue<T extends { readonly position: number }> {
     else items.splice(this.#indexFrom(item.position, true), 0, item);
   }
 
-  has(item: T): boolean {
-    return this.#indexOf(item) >= 0;
-  }
-
   /** Takes an item out, if it is there. */
   delete(item: T): void {
     const index = this.first === item ? this.#start : this.#indexOf(item);
@@ -31,20 +27,6 @@ export class PositionQueue<T extends { readonly position: number }> {
     if (2 * this.#start <= this.#items.length) return;
     this.#items = this.#items.slice(this.#start);
     this.#start = 0;
-  }
-
-  lastBefore(position: number): T | undefined {
-    const index = this.#indexFrom(position);
-    return index === 0 ? undefined : this.#items[index - 1];
-  }
-
-  /** Iterates from a position to the end. The queue must not change meanwhile. */
-  *from(position: number): Generator<T, void> {
-    for (let index = this.#indexFrom(position); index < this.#items.length; index += 1) yield this.#items[index] as T;
-  }
-
-  toArray(): T[] {
-    return this.#items.slice(this.#start) as T[];
   }
 
   #indexOf(item: T): number {

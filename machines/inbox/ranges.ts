@@ -9,19 +9,11 @@ export interface SequenceRange {
 /** In ascending order; none is empty, and no two touch. */
 export type Ranges = readonly SequenceRange[];
 
-export const NO_RANGES: Ranges = [];
-
 /** The set of all numbers from 1 to `upTo`. */
-export const prefix = (upTo: number): Ranges => (upTo > 0 ? [{ after: 0, upTo }] : NO_RANGES);
-
-/** The highest n for which a set has all numbers from 1 to n. */
-export const prefixEndOf = ([first]: Ranges): number => (first?.after === 0 ? first.upTo : 0);
+export const prefix = (upTo: number): Ranges => (upTo > 0 ? [{ after: 0, upTo }] : []);
 
 /** The highest number of a set; 0 for an empty one. */
 export const lastOf = (ranges: Ranges): number => ranges.at(-1)?.upTo ?? 0;
-
-/** Whether a set lacks a number below its highest. */
-export const hasGap = (ranges: Ranges): boolean => prefixEndOf(ranges) < lastOf(ranges);
 
 export function includes(ranges: Ranges, sequence: number): boolean {
   let [low, high] = [0, ranges.length];
@@ -59,6 +51,3 @@ export function intersection(first: Ranges, second: Ranges): Ranges {
     else j += 1;
   }
 }
-
-export const without = (ranges: Ranges, sequence: number): Ranges =>
-  intersection(ranges, [...prefix(sequence - 1), { after: sequence, upTo: Infinity }]);

@@ -1,6 +1,6 @@
 /** Ranges of sequence numbers agree with plain sets, for all pairs of sets of five numbers. @module */
 import { expect, test } from 'vitest';
-import { includes, intersection, union, without } from '../../machines/inbox/ranges.ts';
+import { includes, intersection, union } from '../../machines/inbox/ranges.ts';
 
 const numbers = [1, 2, 3, 4, 5];
 const sets = Array.from({ length: 32 }, (_, bits) => numbers.filter((number) => bits & (1 << (number - 1))));
@@ -13,9 +13,8 @@ test('ranges have exactly their numbers, and neighbours are joined', () => {
   }
 });
 
-test('union, intersection and removal are those of sets', () => {
+test('union and intersection are those of sets', () => {
   for (const a of sets) {
-    for (const lost of numbers) expect(without(rangesOf(a), lost)).toEqual(rangesOf(a.filter((each) => each !== lost)));
     for (const b of sets) {
       expect(union([...rangesOf(a), ...rangesOf(b)])).toEqual(rangesOf([...a, ...b]));
       expect(intersection(rangesOf(a), rangesOf(b))).toEqual(rangesOf(a.filter((each) => b.includes(each))));
