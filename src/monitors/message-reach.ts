@@ -34,7 +34,8 @@ export function judgeReach(message: Message, sessions: Sessions, memory: Memory,
   sessions.adopt();
   if (readers.length === 0 && mayWait(message, sessions, memory)) return;
   // The socket of an ended session may still confirm the message, and the next save may store it.
-  if (!isDue && (sessions.isSocketAwaited(account) || sessions.unsaved.has(account))) return judgeLater(message, memory);
+  if (!isDue && (sessions.isSocketAwaited(account) || sessions.unsaved.has(account)))
+    return judgeLater(message, memory);
   message.isExcused = true;
   if (isDue) note(reach, fault, message.to);
   else note(fate, `message ${name} ${fault}`, from);

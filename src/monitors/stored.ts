@@ -88,7 +88,8 @@ export class StoredArrive implements Watch {
   }
 
   #noteBegun(jid: string, effects: readonly Effect[]): void {
-    if (!effects.some((each) => each.type === 'startTimer' && each.timer.startsWith('wait '))) this.#waiting.delete(jid);
+    if (!effects.some((each) => each.type === 'startTimer' && each.timer.startsWith('wait ')))
+      this.#waiting.delete(jid);
     // A session that was saved, or has moved, brings the texts of its messages, so these need not be read.
     if (this.#sessions.named(jid) === undefined) this.#isUnread.set(bareOf(jid), false);
   }

@@ -49,6 +49,10 @@ const defined = catalogue.flatMap(({ name: machine, step, isForEmbedding: isUnus
 /** The names of the transitions that are for embedding programs, singly or with their whole machine. */
 export const embeddingOnly: readonly string[] = defined.flatMap((each) => (each.isForEmbedding ? each.name : []));
 
+/** The names of the transitions of one machine. */
+export const transitionsIn = (machine: string): readonly string[] =>
+  defined.flatMap((each) => (each.machine === machine ? each.name : []));
+
 /** All counts, as data that a thread can send. */
 export interface Tallies {
   readonly inputs: Tally;

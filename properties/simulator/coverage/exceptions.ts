@@ -1,5 +1,5 @@
 /** The inputs and transitions that a run need not reach, each by its whole name and with its reason. @module */
-import { embeddingOnly } from './counts.ts';
+import { embeddingOnly, transitionsIn } from './counts.ts';
 import recorded from './rare.json' with { type: 'json' };
 
 export interface Exception {
@@ -68,6 +68,11 @@ export const exceptions: readonly (Exception & { readonly names: readonly string
       'login: unacknowledged / session.ended → complete',
       'login: unacknowledged / close.received → complete',
     ],
+  },
+  {
+    kind: 'elsewhere',
+    reason: 'a log steps whole ranges of messages and tells no observer, so its own model judges these',
+    names: transitionsIn('message'),
   },
   { kind: 'impossible', reason: 'for programs that embed the machine', names: embeddingOnly },
   {

@@ -131,7 +131,8 @@ function hasLateCarbon({ sessions, premises }: Context, tracked: Tracked, sessio
   const own = itself.copies.filter((copy) => copy.session === session && copy.item.form !== 'result');
   const step = own[0]?.written.step;
   if (step === undefined || !message.isCopied || own.some(({ item }) => item.form !== 'carbon')) return false;
-  const hasCarbons = ({ routes }: Knowledge): boolean => routes.some((each) => each.session === session && each.hasCarbons);
+  const hasCarbons = ({ routes }: Knowledge): boolean =>
+    routes.some((each) => each.session === session && each.hasCarbons);
   const hasEnded = (copy: Copy): boolean =>
     (copy.confirmed?.step ?? Infinity) < step
     && copy.item.form === 'itself'

@@ -116,7 +116,10 @@ function hasWaited(context: Context, tracked: Tracked, session: Session): boolea
     && !start.stalled.has(session.connection)
     && premises.failures.isHealed([message.from, message.to], start.at)
     && session.statesIn(start.step, Infinity).every(isEligible)
-    && !(sessions.of(session.account).some((other) => hasFetchedSince(other, start.step)) && mayAwaitFetch(context, tracked))
+    && !(
+      sessions.of(session.account).some((other) => hasFetchedSince(other, start.step))
+      && mayAwaitFetch(context, tracked)
+    )
   );
 }
 

@@ -156,7 +156,8 @@ export function isFlooded({ premises, custodies }: Context, { account, itself }:
   const mayBeOpen = ({ arrived, stored, copies, failures }: Custody): boolean =>
     (arrived?.step ?? Infinity) <= step
     && stored !== 'full'
-    && (failures.length > 0 || copies.every((copy) => (copy.confirmed?.step ?? Infinity) >= step || mayBeReopened(premises, copy)));
+    && (failures.length > 0
+      || copies.every((copy) => (copy.confirmed?.step ?? Infinity) >= step || mayBeReopened(premises, copy)));
   const ways = [...custodies.all.values()].flatMap(({ message, account: owner, itself: way, error }) => [
     ...(owner === account && message.isDurable ? [way] : []),
     ...(message.from === account && message.isLasting ? [error] : []),

@@ -341,7 +341,10 @@ export class Sessions {
     } else if (item.is === 'resumed') {
       const resumed = this.all.find(({ counting }) => counting?.token === item.token);
       if (resumed === undefined) return;
-      this.#byConnection.set(connection, Object.assign(resumed, { connection, released: undefined, lineEnd: undefined }));
+      this.#byConnection.set(
+        connection,
+        Object.assign(resumed, { connection, released: undefined, lineEnd: undefined }),
+      );
       resumed.change({ route: 'connected', isActive: true }, now.step);
     } else if (item.is === 'enabled' && session !== undefined) {
       session.counting = item;

@@ -33,7 +33,10 @@ function historyOf(acts: Act[], profile: Partial<Profile> = {}, changes: Partial
 
 describe('each excuse', () => {
   const needing: Record<keyof typeof excuses, History> = {
-    'dead-socket': historyOf([login(JULIET), cut(JULIET, 'silence'), { ...chat, content: 'no-permanent-store' }], available),
+    'dead-socket': historyOf(
+      [login(JULIET), cut(JULIET, 'silence'), { ...chat, content: 'no-permanent-store' }],
+      available,
+    ),
     'slow-reader': historyOf(
       [
         login(ROMEO),

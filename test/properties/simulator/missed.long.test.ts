@@ -13,12 +13,13 @@ const steps = [1, 2, 3, 5, 8];
 const typeOf = (to: string): string => (to === ROOM ? 'groupchat' : 'chat');
 
 /** Romeo is in the group. So is Juliet's tab, which has just died without a word, unless she has logged out. */
-async function open(isLoggedOut: boolean, node?: SingleNode): Promise<Scene> {
+async function open(isLoggedOut: boolean, node?: SingleNode, monitors = true): Promise<Scene> {
   const run = new ModelRun(1, { variations: {} });
   onTestFinished(() => run.end());
   const profiles = [{ ...plainProfile, management: 'acks', presence: 0 } as const];
   const webhooks = { trouble: 'busy', asksForMissed: true } as const;
-  const settings = { hasGroup: true, storeLatencyMs: 2, profiles, webhooks, config: { 'archive.accounts': true } };
+  const config = { 'archive.accounts': true, monitors };
+  const settings = { hasGroup: true, storeLatencyMs: 2, profiles, webhooks, config };
   const scene = await new Scene(run).start(settings, { node });
   for (const device of [scene.phone, scene.romeo]) await scene.enter(await scene.online(device));
   if (isLoggedOut) await scene.leave(scene.phone.session);
@@ -61,7 +62,8 @@ describe.each([
   test('her home dies after any step', async () => {
     for (const step of steps) {
       const node = new SingleNode(3);
-      const scene = await open(isLoggedOut, node);
+      // The monitors of a real home die with it. These would see it ignore the answers of its store.
+      const scene = await open(isLoggedOut, node, false);
       node.hang(node.shardOf(JULIET), step - 1);
       scene.write(to, typeOf(to), TEXT);
       await scene.run.rest();
