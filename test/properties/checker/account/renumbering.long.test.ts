@@ -47,7 +47,7 @@ test.each(endlessScopes.flatMap(withAndWithoutPresence))('renumbering commutes w
 const twoMessages = endlessScopes.find(({ open }) => open?.messages === 2) as AccountScope;
 
 test.each([
-  ['which page a restart repeats', /"lastPage":\[\d+\]/g, '"lastPage":[]'],
+  ['what awaits an acknowledgement', /"sent":\[\[\d+,\d+\]\]/g, '"sent":[]'],
   ['that the store has a text', /"text":"safe"/g, '"text":"unsaved"'],
   ['whether a client has been available', /"isFinal":true/g, '"isFinal":false'],
 ])('one that forgets %s does not', async (_what, pattern, replacement) => {

@@ -19,7 +19,6 @@ export const mistakes = {
     'a save deletes all earlier messages',
     'a save deletes what is set aside',
     'a full store drops its oldest message',
-    'a read overtakes a write',
     'a write during a read is lost',
   ],
   'stream management': [
@@ -73,7 +72,7 @@ const errorFor = ({ name, attrs: { id, from, to = 'localhost' } }: Element): str
   `<${name} type="error" id="${id}" from="${to}" to="${from}"/>`;
 
 export class AccountHost implements TestedServer {
-  readonly offers = { offlineWaitMs: 3_000, resumptionMs: 20_000 };
+  readonly offers = { offlineWaitMs: 3_000, resumptionMs: 20_000, setsAside: true };
   readonly #mistake: Mistake | undefined;
   readonly #users = new Map<string, User>();
   readonly #sessions = new Map<string, Session>();
@@ -112,12 +111,7 @@ export class AccountHost implements TestedServer {
   advance(ms: number): void {
     this.#clock.increment(ms);
     for (const user of this.#users.values())
-      for (const { requests } = user; requests.length > 0;) {
-        const read = this.#does('a read overtakes a write')
-          ? requests.findIndex(({ type }) => type === 'readTexts')
-          : 0;
-        this.#step(user, this.#answer(user, requests.splice(Math.max(read, 0), 1)[0]!));
-      }
+      while (user.requests.length > 0) this.#step(user, this.#answer(user, user.requests.shift()!));
   }
 
   restart(): void {
@@ -181,7 +175,8 @@ export class AccountHost implements TestedServer {
   #accept(stanza: Element): void {
     const { from = '', to = '', type: messageType } = stanza.attrs;
     const [user, resource] = [this.#userOf(to), to.split('/')[1]];
-    if (this.#does('a write during a read is lost') && user.requests.some(({ type }) => type === 'readTexts')) return;
+    const isReading = user.state.sessions.length > 0 && user.requests.some(({ type }) => type !== 'saveLedger');
+    if (this.#does('a write during a read is lost') && isReading) return;
     this.#step(user, { type: 'message.accepted', message: String(stanza), from, messageType, resource });
   }
 

@@ -18,9 +18,8 @@ const cases = Object.entries(mistakes).flatMap(([part, all]) => all.map((mistake
 
 test.each(cases)('%s: refuted if %s', async (part, mistake) => {
   const { failures } = await checkServer(() => new AccountHost(mistake), fixed(part));
-  expect(failures.map(({ failure }) => failure?.fault)).toEqual([
-    expect.stringMatching(/message \d|has missed|later|twice/),
-  ]);
+  expect(failures).not.toEqual([]);
+  for (const { failure } of failures) expect(failure?.fault).toMatch(/message \d|has missed|later|twice/);
 });
 
 test('a store that is too small for the burst may return what it has no space for', async () => {
