@@ -217,7 +217,7 @@ describe('behind the socket of an ended session', () => {
   }
   const atNextLogin = async (scene: Scene) => scene.idsOf(await scene.logIn(`${JULIET}/new`, { presence: 0 }));
 
-  test('later messages wait, and a new client gets all in order', () =>
+  test('a new client gets all in order', () =>
     play(async (scene) => {
       await end(scene);
       expect(await atNextLogin(scene)).toEqual(scene.sent);
@@ -237,19 +237,10 @@ describe('behind the socket of an ended session', () => {
       expect([...scene.idsOf(old), ...(await atNextLogin(scene))]).toEqual(scene.sent);
     }));
 
-  test.each([
-    { why: 'a crash would lose a message', hint: '<no-permanent-store xmlns="urn:xmpp:hints"/>', limit: 100 },
-    { why: 'more than offline.limit wait', hint: '', limit: 4 },
-  ])('nothing waits any longer once $why', ({ hint, limit }) =>
-    play(
-      async (scene) => {
-        await end(scene);
-        expect(await scene.storedCount(JULIET)).toBe(0);
-        await scene.chat(JULIET, 1, hint);
-        expect(await scene.storedCount(JULIET)).toBe(3);
-        expect(await atNextLogin(scene)).toEqual(['m3', 'm4', 'm5', 'm1', 'm2']);
-      },
-      { 'offline.limit': limit },
-    ),
-  );
+  test('one that the archive lacks keeps its place too', () =>
+    play(async (scene) => {
+      await end(scene);
+      await scene.chat(JULIET, 1, '<no-permanent-store xmlns="urn:xmpp:hints"/>');
+      expect(await atNextLogin(scene)).toEqual(scene.sent);
+    }));
 });

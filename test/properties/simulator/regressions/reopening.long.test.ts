@@ -27,3 +27,13 @@ test('a message that a reset takes back from a login has one fate (THEOREMS T3)'
   ];
   expect(await faultOf({ seed: 1 }, { [JULIET]: { roster: true } }, acts)).toBeUndefined();
 });
+
+test('a client that is given up as silent finds its goodbyes before the closing tag (THEOREMS T2)', async () => {
+  const acts: Act[] = [
+    { do: 'login', by: ROMEO, then },
+    { do: 'join', by: JULIET, room: 0, nick: 'own', then },
+    { do: 'read', by: JULIET, speed: 'stopped', then },
+    { ...chat, then: 130 },
+  ];
+  expect(await faultOf({ seed: 1 }, { [JULIET]: { presence: 0 } }, acts)).toBeUndefined();
+});

@@ -102,23 +102,13 @@ describe('messages (THEOREMS T11, XEP-0198 §4)', () => {
     a.send(chat('1'));
     await all(b);
     b.send(`<a ${sm} h="2"/>`);
-    await world.fireAll('unreceived', 3);
+    await all(b);
+    await world.fireAll(`saveDelay ${recipient}@localhost`, 1);
     world.now += 1_500;
     a.send(chat('2'));
-    await world.fireAll('unreceived', 3);
+    await world.settle();
     await world.kill('n1');
     expect(await heard(await comeBack(world, recipient))).toEqual(['2']);
-  });
-
-  test('what a client has acknowledged is noted at the next look, and does not come again (XEP-0198 §4)', async () => {
-    const { world, a, b } = await twoPeople();
-    a.send(chat('1'));
-    await all(b);
-    b.send(`<a ${sm} h="2"/>`);
-    await all(b);
-    await world.fireAll('unreceived', 1);
-    await world.kill('n1');
-    expect(await heard(await comeBack(world, recipient))).toEqual([]);
   });
 
   test('what a client sends again after its home has died arrives once; other words under an old id are new', async () => {

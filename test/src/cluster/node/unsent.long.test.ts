@@ -27,13 +27,14 @@ async function begin() {
 
 test('what has not left the edge, what was on its way there and what comes meanwhile all arrive, in order', async () => {
   const { world, phone, chat, atNextLogin, stall } = await begin();
+  world.isOutputStuck = true;
   const written = await chat('1');
   stall();
   expect(await chat('2')).toEqual([]);
   world.feed({ type: 'stream.unsent', stream: written[0]?.stream ?? '', stanzas: written.map(({ xml }) => xml) });
   phone.drop();
   await chat('3');
-  world.isLost = () => false;
+  [world.isLost, world.isOutputStuck] = [() => false, false];
   await world.fireAll('links', 4);
   expect(await atNextLogin()).toEqual(['1', '2', '3']);
 });
@@ -50,13 +51,15 @@ test('they arrive too when the edge dies before it has returned them', async () 
 
 test('what the socket of a replaced session gives back arrives', async () => {
   const { world, chat } = await begin();
+  world.isOutputStuck = true;
   const written = await chat('1');
+  world.isOutputStuck = false;
   const stream = written[0]?.stream ?? '';
   world.stuckStreams.add(stream);
   const again = await world.connect('juliet', 'phone');
   world.feed({ type: 'stream.unsent', stream, stanzas: written.map(({ xml }) => xml) });
   world.lose(stream);
-  expect(bodiesIn(await say(again, ''))).toEqual(['1']);
+  expect(bodiesIn(await say(again, '<presence/>'))).toEqual(['1']);
 });
 
 test.each([
@@ -80,7 +83,9 @@ test('a home does not move while the last copy of a message is a carbon in a soc
   world.edge = edge;
   const desktop = await world.connect('juliet', 'desktop');
   await say(desktop, '<iq id="c" type="set"><enable xmlns="urn:xmpp:carbons:2"/></iq><presence/>');
+  world.isOutputStuck = true;
   const [message, carbon] = await chat('1');
+  world.isOutputStuck = false;
   const giveBack = async ({ stream, xml } = { stream: '', xml: '' }) => {
     world.feed({ type: 'stream.unsent', stream, stanzas: [xml] });
     world.feed({ type: 'stream.lost', stream });

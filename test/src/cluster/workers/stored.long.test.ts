@@ -22,6 +22,7 @@ async function expectOrders(server: { connect(): Promise<Connection> }): Promise
     const device = await server.connect();
     await device.logIn(name, 'secret', 'controller');
     expect((await until(device, 'Shut')).at(-1)?.getChild('delay')).toBeDefined();
+    device.send('</stream:stream>');
   }
 }
 

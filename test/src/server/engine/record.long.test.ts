@@ -112,7 +112,7 @@ describe('record: a server with real clients', () => {
     expect([await replayed(file), await replayed(file)]).toEqual([verdict, verdict]);
     expect(header).toMatchObject({ kind: 'session', replay: { config: { domain: 'localhost' }, keepBodies: false } });
     const shown = steps.flatMap((step) => step.shown.map(({ what }) => what)).join('\n');
-    for (const what of ['account.create', 'credentials.write', 'archive.append', 'offline.read', '<stream:features>', 'startTimer', `<challenge xmlns="${sasl}">redacted</challenge>`, 'disconnect']) expect(shown).toContain(what);
+    for (const what of ['account.create', 'credentials.write', 'archive.append', 'inbox.read', '<stream:features>', 'startTimer', `<challenge xmlns="${sasl}">redacted</challenge>`, 'disconnect']) expect(shown).toContain(what);
     expect(steps.flatMap(({ transitions }) => transitions.map(({ machine }) => machine))).toEqual(expect.arrayContaining(['stream', 'session', 'presence', 'route']));
   });
 
