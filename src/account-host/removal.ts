@@ -16,7 +16,8 @@ export function removeLedger(
 ): void {
   const { store } = shared;
   const tried = new Set<string | undefined>();
-  const load = (): void => queue.add({ method: 'loadLedger', begin: () => store.loadLedger(name), done: remove, failed });
+  const load = (): void =>
+    queue.add({ method: 'loadLedger', begin: () => store.loadLedger(name), done: remove, failed });
   function remove(present: StoredLedger | undefined): void {
     const previous = checkedLedger(present)?.revision;
     if (tried.has(previous)) throw new Error(REFUSED);

@@ -69,7 +69,10 @@ const rules: Readonly<Record<string, StoreRule<Trial<unknown>>>> = {
     return all([await trial.revision(), 'none'], await trial.compare([]), [await trial.records(), []]);
   },
   async 'saveLedger answers true for a change that it makes'(trial) {
-    return [[await trial.fill('ab'), await trial.change('r1', 'r2', {})], [true, true]];
+    return [
+      [await trial.fill('ab'), await trial.change('r1', 'r2', {})],
+      [true, true],
+    ];
   },
   async 'a ledger comes back as it was given, also a long one'(trial) {
     const [open, aside] = [1, 3].map((rest) => rangesOf(...Array.from({ length: 3_000 }, (_, at) => 4 * at + rest)));
@@ -114,9 +117,14 @@ const rules: Readonly<Record<string, StoreRule<Trial<unknown>>>> = {
   },
   async 'of several changes for one revision, saveLedger makes one'(trial) {
     const pairs: [unknown, unknown][] = [];
-    for (const texts of [['a', 'b', 'c'], ['d', 'e', 'f']]) {
+    for (const texts of [
+      ['a', 'b', 'c'],
+      ['d', 'e', 'f'],
+    ]) {
       const previous = (await trial.store.loadLedger('juliet'))?.revision;
-      const answers = await Promise.all(texts.map((at) => trial.change(previous, at, { texts: [trial.textOf(1, at)] })));
+      const answers = await Promise.all(
+        texts.map((at) => trial.change(previous, at, { texts: [trial.textOf(1, at)] })),
+      );
       const made = texts.filter((_, index) => answers[index]);
       pairs.push([[await trial.revision()], made], await trial.compare(made));
     }

@@ -25,7 +25,11 @@ export async function judgeStores(run: ModelRun, stores: readonly AccountsStore<
       run.expect('the answer is', await store.saveLedger('juliet', change), next !== undefined);
       run.expect('the ledger is', await store.loadLedger('juliet'), model.ledger);
       const rows = await store.readTexts('juliet', [{ after: 0, upTo: 20 }]);
-      run.expect('stored are', rows.toSorted((one, another) => one.sequence - another.sequence), model.rows);
+      run.expect(
+        'stored are',
+        rows.toSorted((one, another) => one.sequence - another.sequence),
+        model.rows,
+      );
     }
   }
 }

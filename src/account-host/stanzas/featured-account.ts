@@ -36,6 +36,11 @@ export class FeaturedAccount extends StanzaAccount {
   /** What is written in place of the message at hand. */
   #carbon: Carbon | undefined;
 
+  constructor(...parts: ConstructorParameters<typeof StanzaAccount>) {
+    super(...parts);
+    this.account.log.ports.isCopiedTo = (session: SessionRecord, entry: Featured) => this.#isCopiedTo(session, entry);
+  }
+
   /** Gives the user's other clients carbons of what a session has sent.
    *  @param peer the bare JID of the recipient */
   copySent(sender: string, message: XmlElement, peer: string): void {
@@ -87,7 +92,7 @@ export class FeaturedAccount extends StanzaAccount {
     });
   }
 
-  protected override isCopiedTo(session: SessionRecord, entry: Featured): boolean {
+  #isCopiedTo(session: SessionRecord, entry: Featured): boolean {
     this.#accepted = entry;
     this.#prepareCarbons(entry, false);
     return session.hasCarbons && entry.traits.hasCarbons && !session.isEnding && entry.senders[0] !== session.id;

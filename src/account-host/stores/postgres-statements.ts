@@ -1,5 +1,5 @@
-/** The SQL of the store of `createAccounts` in PostgreSQL. Each change is one statement. The ledgers have a reserved key
- *  in `saved`, so that the tables and a role's grants are those of the first release. @module */
+/** The SQL of the store of `createAccounts` in PostgreSQL. Each change is one statement. The ledgers have a reserved
+ *  key in `saved`, so that the tables and a role's grants are those of the first release. @module */
 
 /** The keys of the accounts are JSON strings, so these can't be among them. */
 const [OWNER, LEDGER] = [`'["owner"]'`, `'["ledger"]'`];
@@ -20,7 +20,7 @@ export const expiryOf = (prefix: string, now: number): string =>
 
 export function statementsOf(prefix: string) {
   const [stored, saved] = [`${prefix}stored`, `${prefix}saved`];
-  // Releases up to 0.10.0 have the bare name in `stored`, and may still be running. So a log's rows have it in brackets.
+  // Releases up to 0.10.0 have the bare name in `stored`, and may still be running. A log's rows have it in brackets.
   const ofLog = `'[' || $1 || ']'`;
   const within = (lows: string, highs: string): string => `unnest(${lows}::bigint[], ${highs}::bigint[])
     AS ranges (low, high) WHERE account = ${ofLog} AND sequence > low AND sequence <= high`;

@@ -48,7 +48,11 @@ export function postgresAccountsStore<Message>(
   /** A statement of the start may wait for a lock or read a whole table, and nothing tries it again. */
   const atStart = <Row>(sql: string): Promise<readonly Row[]> => rowsOf(connection, withoutTimeouts(sql), []);
 
-  async function asOwner<Row>(name: 'saveLedger' | 'migrate' | 'save', user: string, ...values: unknown[]): Promise<Row> {
+  async function asOwner<Row>(
+    name: 'saveLedger' | 'migrate' | 'save',
+    user: string,
+    ...values: unknown[]
+  ): Promise<Row> {
     const writer = owner;
     const [row] = await query<Row>(name, encode(user), writer ? encode(writer.epoch) : null, ...values);
     return row === undefined && writer !== undefined ? refuseFormerOwner(writer) : (row as Row);
@@ -83,7 +87,10 @@ export function postgresAccountsStore<Message>(
     async saveLedger(user, { previous, ledger, texts, removed, expiring }) {
       const [sequences, expires] = [texts.map(({ sequence }) => sequence), clock.now() + asideMs];
       const all = new RangeSet(expiring);
-      const added = [texts.map(({ message }) => encode(message)), sequences.map((at) => (all.has(at) ? expires : null))];
+      const added = [
+        texts.map(({ message }) => encode(message)),
+        sequences.map((at) => (all.has(at) ? expires : null)),
+      ];
       // A statement can change a row only once.
       const others = all.difference(new RangeSet(sequences.map((sequence) => rangeOf(sequence - 1)))).ranges;
       const values = [sequences, ...added, ...boundsOf(removed), ...boundsOf(others), expires];

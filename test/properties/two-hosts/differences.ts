@@ -1,11 +1,11 @@
 /** Where the two hosts may differ. A test fails when an entry of either list no longer occurs. @module */
 import type { Element } from 'ltx';
-import { noStoreRuleOf, routingTypeOf } from '../../../machines/stanzas/content.ts';
+import { noStoreRuleOf } from '../../../machines/stanzas/content.ts';
 import { isSubscriptionType } from '../../../machines/stanzas/errors.ts';
 import { bareOf } from '../../../src/account-host/stanzas/address.ts';
 import { relayedAuthorsOf } from '../../../src/core/privacy/author.ts';
 import { seats } from './history.ts';
-import { anyIdOf, childOf, forwardedBy, isFaulty, isServersOwn, nameOf, textOf, unprefixed } from './player.ts';
+import { childOf, forwardedBy, isFaulty, isServersOwn, nameOf, textOf, unprefixed } from './player.ts';
 import type { Player, Tree } from './player.ts';
 
 /** Gives what is left to compare of an element that one host has written. */
@@ -54,8 +54,6 @@ export const excused: Record<string, Allowance> = {
     isServersOwn(tree) && childOf(tree, 'ping') ? undefined : tree,
   'only the whole server wakes a device whose session it has ended (XEP-0357 §7)': (tree, { host }) =>
     host === 'core' && isWake(tree) && isSilent(tree) ? undefined : tree,
-  'a device may be woken again after a crash (DESIGN D16)': (tree, { player }) =>
-    player.act?.do === 'crash' && isWake(tree) ? undefined : tree,
   'a notification may stand for several messages, and its summary is optional (XEP-0357 §7.1)': (tree, { earlier }) => {
     if (!isWake(tree)) return tree;
     const isRepeated = earlier.some((each) => isWake(each) && wokenBy(each) === wokenBy(tree) && !isSilent(each));
@@ -93,12 +91,6 @@ export const excused: Record<string, Allowance> = {
     const { type, from, to = '' } = tree.attrs;
     const isDeferred = tree.name === 'presence' && type === undefined && player.deferring.has(bareOf(to));
     return isDeferred && player.hasBlocked(from, to) ? undefined : tree;
-  },
-  'a message that was read may come again after a crash (DESIGN D16)': (tree, { player }) => {
-    const message = forwardedIn(tree) ?? tree;
-    return isLateMessage(tree) && player.readBeforeCrash.has(nameOf(anyIdOf(message), message.attrs.from))
-      ? undefined
-      : tree;
   },
   'only the whole server knows that a session has read a stored message in the archive (DESIGN D16)': (
     tree,
@@ -194,18 +186,6 @@ export const excusedStanzas: Record<string, (stanza: Element, player: Player, se
     stanza.is('iq') && stanza.attrs.to === 'localhost/x',
   "so is another server's request for a session (RFC 6121 §1.4)": (stanza) =>
     stanza.attrs.from !== undefined && stanza.attrs.to === 'localhost' && `${stanza}`.includes('xmpp-session'),
-  'a message that may not be archived is lost if the whole server crashes before its receipt (XEP-0334 §4.1)': (
-    stanza,
-    player,
-  ) => `${stanza}`.includes('no-permanent-store') && seats.some((_, seat) => player.isAway(seat)),
-  // The whole server knows at a login that nothing is stored. The stanza host binds without asking its store, so a
-  // session there goes through the wait of DESIGN D17, and the end of that counts as its first message.
-  'a server chooses when another session gets a chat for one that is away (XEP-0198 §5)': (stanza, player) => {
-    const seat = seats.indexOf(stanza.attrs.to?.toLowerCase() ?? '');
-    if (!stanza.is('message') || !player.isAway(seat) || !player.hasSiblingBeforePresence(seat)) return false;
-    const message = unprefixed(stanza);
-    return ['chat', 'normal'].includes(routingTypeOf(message)) && noStoreRuleOf(message) === undefined;
-  },
   'only the whole server wakes a device for a request, and so earlier for a message behind it (XEP-0357 §7)': (
     stanza,
     player,

@@ -54,9 +54,6 @@ export const childOf = (tree: Tree | undefined, name: string): Tree | undefined 
 
 export const forwardedBy = (tree: Tree | undefined): Tree | undefined => childOf(childOf(tree, 'forwarded'), 'message');
 
-/** The sender's id of a message, or else the archive's. */
-export const anyIdOf = (tree: Tree): string | undefined => tree.attrs.id ?? childOf(tree, 'stanza-id')?.attrs.id;
-
 const unlimited = { stanzaLength: Infinity, depth: Infinity };
 
 /** Broken XML stays as it is. */
@@ -112,8 +109,6 @@ export class Player {
   readonly returned = new Set<string>();
   /** The clients' messages that belong in no archive, by {@link nameOf}. */
   readonly unarchived = new Set<string>();
-  /** The messages that a client had read before a crash, by {@link nameOf}. */
-  readonly readBeforeCrash = new Set<string>();
   /** By connection, the messages that its client has read in the archive, by {@link nameOf}. */
   readonly fetched = new Map<number | undefined, Set<string>>();
   /** By connection, the full JID of its seat. */
@@ -128,9 +123,6 @@ export class Player {
   readonly #blocks = new Set<string>();
   readonly #world: World;
   readonly #clients: (Client | undefined)[] = [];
-  /** By seat, whether its session has been available, or was bound beside a connected one that had been. */
-  readonly #metPresence: boolean[] = [];
-  readonly #messagesRead: string[] = [];
   readonly #unreadable: string[] = [];
   #lines = 0;
 
@@ -148,11 +140,6 @@ export class Player {
   isAway(seat: number): boolean {
     const client = this.#clients[seat];
     return client !== undefined && (client.isSilent || client.isLost === true);
-  }
-
-  /** Whether the seat's user has another session that has met no presence of hers, neither its own nor at its login. */
-  hasSiblingBeforePresence(seat: number): boolean {
-    return siblingsOf(seat).some((each) => (this.isReading(each) || this.isAway(each)) && !this.#metPresence[each]);
   }
 
   /** Whether a session of the seat's user has a dead connection, which the next write to it may bring out. */
@@ -192,11 +179,9 @@ export class Player {
       client.isOpen = xml !== CLOSE;
       const tree = this.#take(seat, client.isOpen ? xml : '<closed/>', line);
       if (tree === undefined) return;
-      const { id, from } = tree.attrs;
+      const { id } = tree.attrs;
       if (['message', 'presence', 'iq'].includes(tree.name)) client.h += 1;
-      if (tree.name === 'presence' && from === seats[seat] && !tree.attrs.type) this.#metPresence[seat] = true;
       if (tree.name === 'message' && tree.attrs.type === 'error') this.returned.add(nameOf(id, seats[seat]));
-      if (tree.name === 'message' && anyIdOf(tree) !== undefined) this.#messagesRead.push(nameOf(anyIdOf(tree), from));
       const archived = forwardedBy(childOf(tree, 'result'))?.attrs;
       if (archived) fetched.add(nameOf(archived.id, archived.from));
       if (tree.name === 'failed' && resumed !== undefined) client.isUnbound = true;
@@ -234,7 +219,6 @@ export class Player {
     if (act.do === 'far') this.#world.fromFar(act.xml);
     else if (act.do === 'crash') {
       for (const each of this.#clients) if (each) each.isOpen = false;
-      for (const name of this.#messagesRead) this.readBeforeCrash.add(name);
       await this.start();
     } else if (act.do !== 'pass') await this.#playAt(act);
     await this.pass(restMs + (act.do === 'pass' ? act.ms : 0));
@@ -245,7 +229,6 @@ export class Player {
     const { seat } = act;
     const client = this.#clients[seat];
     if (act.do === 'log in') {
-      this.#metPresence[seat] = siblingsOf(seat).some((each) => this.isReading(each) && this.#metPresence[each]);
       const { line } = await this.#open(seat);
       const resource = `<resource>${seats[seat]!.at(-1)}</resource>`;
       line.send(`<iq type="set" id="bind"><bind xmlns="urn:ietf:params:xml:ns:xmpp-bind">${resource}</bind></iq>`);

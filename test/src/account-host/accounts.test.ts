@@ -155,7 +155,9 @@ test('bad input names its fault', async () => {
   expect(() => createAccounts({ store, perform, storeTimeout: 0 })).toThrow('storeTimeout');
   expect(() => createStreamManagement({ session: 's' } as never)).toThrow('`write`');
   expect(() => tell('store.done', { request: 1 })).toThrow('themselves');
-  expect(() => tell('ledger.loaded', { request: 1, ledger: { head: 0, open: [], aside: [], had: [] } })).toThrow('themselves');
+  expect(() => tell('ledger.loaded', { request: 1, ledger: { head: 0, open: [], aside: [], had: [] } })).toThrow(
+    'themselves',
+  );
   expect(() => write(1n as never)).toThrow(TypeError);
   await expect(accounts.start()).rejects.toThrow('already');
 });
@@ -194,7 +196,10 @@ test('without limits, a rejected message waits for a client, and a call that han
   expect(written()).toEqual(['🙂', '1']);
   const save = vi.spyOn(store, 'saveLedger').mockReturnValue(new Promise(() => {}));
   await wait(120);
-  expect([save.mock.calls.length, errors.at(-1)]).toEqual([1, expect.stringContaining('`saveLedger` has not answered')]);
+  expect([save.mock.calls.length, errors.at(-1)]).toEqual([
+    1,
+    expect.stringContaining('`saveLedger` has not answered'),
+  ]);
 });
 
 test.for([
@@ -248,14 +253,20 @@ test.for(['logout', 'crash'])('what is safe is stored beyond the limit at a %s, 
 
 test('the messages of a journal of 0.10.0 are stored once and in order, beyond the limit', async () => {
   const store = new SlowStore();
-  for (const [number, order, message] of [[7, 2, 'c'], [8, 0, 'a'], [9, 1, 'b']]) {
+  for (const [number, order, message] of [
+    [7, 2, 'c'],
+    [8, 0, 'a'],
+    [9, 1, 'b'],
+  ]) {
     const text = JSON.stringify({ version: 1, number, order, event: { type: 'message.accepted', message, from: 'r' } });
     store.records.set(`juliet message ${number}`, { user: 'juliet', key: `message ${number}`, text });
   }
   for (const outcome of ['hangs', 'done', 'done'] as const) {
     const { stored, returned } = await started(store, full);
     while (store.calls.length > 0) await store.answer(outcome);
-    expect([stored().join(''), store.records.size, returned()]).toEqual(outcome === 'done' ? ['abc', 0, []] : ['', 3, []]);
+    expect([stored().join(''), store.records.size, returned()]).toEqual(
+      outcome === 'done' ? ['abc', 0, []] : ['', 3, []],
+    );
   }
 });
 
@@ -307,6 +318,19 @@ test('messages that are never stored take no call of the store', async () => {
   write('2', { isStorable: false });
   tell('messages.received', { upTo: 2 });
   expect([written().join(''), safe.join(''), store.calls]).toEqual(['12', '12', []]);
+});
+
+test('a message that is never stored goes back if its only addressee ends without it', async () => {
+  const { tell, write, logIn, returned } = await started();
+  await logIn();
+  const named = { isStorable: false, isForTheMoment: false, resource: 'phone' };
+  write('received', named);
+  write('normal', named);
+  write('chat', { ...named, messageType: 'chat' });
+  write('for the moment', { ...named, isForTheMoment: true });
+  tell('messages.received', { upTo: 1 });
+  tell('stream.ended');
+  expect(returned()).toEqual(['normal']);
 });
 
 test('a restart has 64 calls open at a time, and a login does not wait for the rest', async () => {

@@ -38,7 +38,10 @@ export async function expectMigration(
   await insert('juliet', 'b');
   await insert('juliet', 'c', ['bot']);
   const [first, third, fourth] = [1, 3, 4].map((upTo) => ({ after: upTo - 1, upTo }));
-  const had = [['bot', [first, fourth]], ['script', [first]]];
+  const had = [
+    ['bot', [first, fourth]],
+    ['script', [first]],
+  ];
   for (let start = 0; start < 2; start += 1) {
     await open().restore();
     expect(await open().loadLedger('juliet')).toMatchObject({ head: 4, open: [third], aside: [first, fourth], had });

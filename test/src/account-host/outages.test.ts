@@ -42,7 +42,10 @@ test('a save whose answer is lost is not written again, and its message is delet
   const { write, wait, logIn, acknowledge, safe } = await startProcess({ ...inner, saveLedger });
   write('1', '2');
   await wait(1);
-  expect([await storedIn(inner), safe]).toEqual([['1', '2'], ['1', '2']]);
+  expect([await storedIn(inner), safe]).toEqual([
+    ['1', '2'],
+    ['1', '2'],
+  ]);
   logIn('phone');
   losses = 1;
   write('3');

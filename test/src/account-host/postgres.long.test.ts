@@ -127,7 +127,10 @@ withPostgres('the store of accounts in PostgreSQL', (cluster) => {
     await expect(open().restore()).rejects.toThrow('fault');
     await pool.query('ALTER TABLE old_stored DROP CONSTRAINT fault');
     await open().restore();
-    expect([await storedIn(open(), 'nurse'), await storedIn(open(), 'tybalt')]).toEqual([['for nurse'], ['for tybalt']]);
+    expect([await storedIn(open(), 'nurse'), await storedIn(open(), 'tybalt')]).toEqual([
+      ['for nurse'],
+      ['for tybalt'],
+    ]);
   });
 
   test('a save reads a few rows, however many wait', async () => {

@@ -13,15 +13,18 @@ export async function storedIn<Message>(store: AccountsStore<Message>, user = 'j
 
 /** The first change of a user's ledger, which stores some messages. */
 export function firstChange<Message>(...messages: Message[]): LedgerChange<Message> {
-  const ledger = { revision: 'r1', head: messages.length, open: [{ after: 0, upTo: messages.length }], aside: [], had: [] };
+  const ledger = {
+    revision: 'r1',
+    head: messages.length,
+    open: [{ after: 0, upTo: messages.length }],
+    aside: [],
+    had: [],
+  };
   const texts = messages.map((message, index) => ({ sequence: index + 1, message }));
   return { previous: undefined, ledger, texts, removed: [], expiring: [] };
 }
 
-export async function startProcess(
-  store: Store,
-  options: Partial<AccountsOptions<string>> = {},
-) {
+export async function startProcess(store: Store, options: Partial<AccountsOptions<string>> = {}) {
   const [written, returned, safe, types]: [string[], string[], string[], string[]] = [[], [], [], []];
   const errors: unknown[] = [];
   const clock = new SimulatedClock();

@@ -19,7 +19,9 @@ function connect(file = ':memory:', options = {}): DatabaseSync {
 describe('the rows of 0.10.0', () => {
   function released() {
     const database = connect();
-    database.exec('CREATE TABLE waystate_stored (sequence INTEGER PRIMARY KEY AUTOINCREMENT, user, message, had, expires)');
+    database.exec(
+      'CREATE TABLE waystate_stored (sequence INTEGER PRIMARY KEY AUTOINCREMENT, user, message, had, expires)',
+    );
     const statement = database.prepare('INSERT INTO waystate_stored VALUES (NULL, ?, ?, ?, NULL)');
     const insert = (user: string, message: string, had?: string[]) =>
       statement.run(user, JSON.stringify(message), had ? JSON.stringify(had) : null);
@@ -31,21 +33,22 @@ describe('the rows of 0.10.0', () => {
     return expectMigration(open, insert);
   });
 
-  test.for([
-    'INSERT ON waystate_stored_ledgers',
-    'INSERT ON waystate_stored_texts',
-    'DELETE ON waystate_stored',
-  ])('stay whole if the migration fails at %s', async (step) => {
-    const { database, open, insert } = released();
-    for (const user of ['juliet', 'romeo']) insert(user, 'a');
-    const store = open();
-    const row = step.startsWith('INSERT') ? 'new' : 'old';
-    database.exec(`CREATE TRIGGER fault BEFORE ${step} WHEN ${row}.user = 'romeo' BEGIN SELECT raise(ABORT, 'cut'); END`);
-    expect(() => store.restore()).toThrow('cut');
-    database.exec('DROP TRIGGER fault');
-    void open().restore();
-    expect([await storedIn(open()), await storedIn(open(), 'romeo')]).toEqual([['a'], ['a']]);
-  });
+  test.for(['INSERT ON waystate_stored_ledgers', 'INSERT ON waystate_stored_texts', 'DELETE ON waystate_stored'])(
+    'stay whole if the migration fails at %s',
+    async (step) => {
+      const { database, open, insert } = released();
+      for (const user of ['juliet', 'romeo']) insert(user, 'a');
+      const store = open();
+      const row = step.startsWith('INSERT') ? 'new' : 'old';
+      database.exec(
+        `CREATE TRIGGER fault BEFORE ${step} WHEN ${row}.user = 'romeo' BEGIN SELECT raise(ABORT, 'cut'); END`,
+      );
+      expect(() => store.restore()).toThrow('cut');
+      database.exec('DROP TRIGGER fault');
+      void open().restore();
+      expect([await storedIn(open()), await storedIn(open(), 'romeo')]).toEqual([['a'], ['a']]);
+    },
+  );
 
   test('stay set aside, however many gaps lie between them', async () => {
     const { open, insert } = released();

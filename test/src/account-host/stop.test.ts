@@ -39,12 +39,9 @@ test('after stop, late sockets and rooms mean nothing, and a new session is clos
 test('a safe message stays saved if its error is sent only after stop', async () => {
   const [inner, lookup] = [memoryAccountsStore<string>(), Promise.withResolvers<void>()];
   const error = { type: 'message.accepted', message: 'error', from: 'juliet', messageType: 'error' } as const;
-  const { accounts, logIn, wait } = await startProcess(
-    inner,
-    {
-      perform: (_, { type }): unknown => type === 'return' && lookup.promise.then(() => accounts.send('romeo', error)),
-    },
-  );
+  const { accounts, logIn, wait } = await startProcess(inner, {
+    perform: (_, { type }): unknown => type === 'return' && lookup.promise.then(() => accounts.send('romeo', error)),
+  });
   logIn('phone');
   accounts.send('juliet', { type: 'message.accepted', message: '1', from: 'romeo', resource: 'phone' });
   await accounts.stop();

@@ -39,7 +39,10 @@ test.for<[string, (right: Store) => Partial<Store>, string]>([
     (right) => ({
       async saveLedger(user, change) {
         if ((await right.loadLedger(user))?.revision !== change.previous) return false;
-        return right.saveLedger(user, { ...change, previous: (right.loadLedger(user) as typeof change.ledger)?.revision });
+        return right.saveLedger(user, {
+          ...change,
+          previous: (right.loadLedger(user) as typeof change.ledger)?.revision,
+        });
       },
     }),
     'of several changes',
@@ -50,7 +53,11 @@ test.for<[string, (right: Store) => Partial<Store>, string]>([
   ['forgets the names', saving(({ ledger }) => ({ ledger: ledger && { ...ledger, had: [] } })), 'a ledger comes back'],
   ['deletes no ledger', saving(({ ledger = firstChange().ledger }) => ({ ledger })), 'without a ledger'],
   ['answers nothing', (right) => ({ saveLedger: (...all) => void right.saveLedger(...all) as never }), 'answers true'],
-  ['reads too much', (right) => ({ readTexts: (user, all) => right.readTexts(user, fromStart(all)) }), 'readTexts gives'],
+  [
+    'reads too much',
+    (right) => ({ readTexts: (user, all) => right.readTexts(user, fromStart(all)) }),
+    'readTexts gives',
+  ],
   ['has only the methods of 0.10.0', () => ({ loadLedger: undefined as never }), 'a new store'],
   ['saves nothing', () => ({ save() {} }), 'save adds'],
 ])('a store that %s is refuted', async ([, change, rule]) => {

@@ -151,14 +151,18 @@ test('a phone that opts out between two pages reads all in order', async () => {
   expect([idsOf(phone), idsOf(awake), idsOf(desk)]).toEqual([['1'], ['1', '2', '3', '4'], []]);
 });
 
-test("a message and its receipt take as many looks at the ledger, whatever another session owes", async () => {
+test('a message and its receipt take as many looks at the ledger, whatever another session owes', async () => {
   const looks = vi.spyOn(Needs.prototype, 'isOpen');
   onTestFinished(() => looks.mockRestore());
   async function looksBeside(owed: number): Promise<number> {
     const { connect } = await start();
     await connect('juliet/desk', optOut, resumable);
     const bot = await connect('juliet/bot', resumable);
-    const romeo = await connect('romeo', ...numbers(owed).map((id) => chat(`${JULIET}/desk`, id)), chat(JULIET, 'first'));
+    const romeo = await connect(
+      'romeo',
+      ...numbers(owed).map((id) => chat(`${JULIET}/desk`, id)),
+      chat(JULIET, 'first'),
+    );
     await readAll(bot);
     looks.mockClear();
     for (const id of numbers(20)) await romeo.send(chat(JULIET, id)).then(() => readAll(bot));
