@@ -60,7 +60,7 @@ export class Messages {
     this.#step = sessions.step;
     this.reach.fault = this.order.fault = this.fate.fault = undefined;
     this.#take(input);
-    if (this.#decisions.length > 0) for (const decision of this.#decisions.splice(0)) this.#noteDecided(decision);
+    if (this.#decisions.length > 0) this.#noteDecisions(this.#decisions.splice(0));
     for (const effect of effects) {
       if (effect.type === 'send' && effect.xml.startsWith('<message')) this.#noteWritten(effect.stream, effect.xml);
       else if (effect.type === 'store') this.#noteStored(effect.operation);
@@ -138,11 +138,19 @@ export class Messages {
     return last?.id === id && last.from === from ? last : messages.get(nameOf(id, from));
   }
 
-  #noteDecided({ id = '', from = '', type, reach }: Decision): void {
+  #noteDecisions(decisions: readonly Decision[]): void {
+    for (const [index, decision] of decisions.entries()) this.#noteDecided(decision, decisions[index - 1]);
+  }
+
+  /** @param before the decision before it in the same step */
+  #noteDecided({ id = '', from = '', type, reach, routes }: Decision, before: Decision | undefined): void {
     const message = type === 'error' ? undefined : this.#find(escaped(id), escaped(from));
     if (message === undefined) return;
     message.isAccepted = true;
     if (reach === 'bounce' || reach === 'drop') message.isExcused ||= this.#sessions.guarded.has(message.account);
+    // Too many messages wait for the chosen session; or that may end, and leave only one whose list denies the message.
+    const isOverLimit = reach === 'bounce' && before?.id === id && before.from === from && before.chosen.length > 0;
+    message.isExcused ||= isOverLimit || routes.some(({ deniedBy }) => deniedBy !== undefined);
   }
 
   #noteWritten(stream: string, xml: string): void {

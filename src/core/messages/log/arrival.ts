@@ -102,7 +102,11 @@ export function enterLog(
     if (hasRoom === true && shared !== undefined) share(account.log as Inbox, shared, entry);
     if (hasRoom === true && !isArchiving) announce(kernel, entry);
   });
-  return isTaken === true ? entry : refuseUnstored(kernel, message, to, 'full');
+  if (isTaken === true) return entry;
+  // The limit overrules the choice of a session.
+  if (reach.reach !== 'store')
+    kernel.observers.onDecision?.({ ...decisionOf(kernel, message, to, { reach: 'store' }), reach: 'bounce' });
+  return refuseUnstored(kernel, message, to, 'full');
 }
 
 export const eventOriginOf = ({ config }: Kernel, message: Element, forms?: EventTraits): MessageEntry['event'] =>
