@@ -179,7 +179,7 @@ export class Player {
       client.isOpen = xml !== CLOSE;
       const tree = this.#take(seat, client.isOpen ? xml : '<closed/>', line);
       if (tree === undefined) return;
-      const { id } = tree.attrs;
+      const { id, from } = tree.attrs;
       if (['message', 'presence', 'iq'].includes(tree.name)) client.h += 1;
       if (tree.name === 'message' && tree.attrs.type === 'error') this.returned.add(nameOf(id, seats[seat]));
       const archived = forwardedBy(childOf(tree, 'result'))?.attrs;
