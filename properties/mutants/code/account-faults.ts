@@ -68,7 +68,7 @@ export const accountFaults: readonly AccountFault[] = [
   {
     name: 'account-takes-a-loss-for-a-receipt',
     theorem: 'T3 nothing lost',
-    scope: 'each type to the bare JID',
+    scope: 'saves that lag behind',
     harm: 'A message that is not acknowledged is lost with its session.',
     file: 'sessions.ts',
     old: 'copiesOf(reader).forEach(removeCopy)',
@@ -78,7 +78,7 @@ export const accountFaults: readonly AccountFault[] = [
   {
     name: 'account-keeps-nothing',
     theorem: 'T3 kept for presence',
-    scope: 'a script beside a phone',
+    scope: 'a phone that resumes beside a desk',
     harm: "A script uses up its user's live messages.",
     file: 'log-ports.ts',
     old: 'setsAside: true',

@@ -38,7 +38,7 @@ test("the command fails for the article's bug, and tells the story", { timeout }
   });
   expect(status).toBe(1);
   expect(stdout).toMatch(
-    /FAILED {2}T1\.a reach: [^]*Juliet logs in[^]* writes m2 .*\n +✗ +The store is asked to keep m2\. But/,
+    /FAILED {2}T1\.a reach: [^]*Juliet logs in[^]* writes m2 [^]*✗ +The store is asked to save .* m2 in row 2\. But/,
   );
 });
 
