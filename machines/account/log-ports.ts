@@ -1,18 +1,30 @@
 /** What a log asks of `stepAccount`, which has no archive, privacy lists or carbons. Not here: the contract
  *  (../inbox/state.ts), the store (requests.ts). @module */
 import { Reader } from '../inbox/state.ts';
-import type { Inbox, InboxTimer, Ports, ReaderTimer } from '../inbox/state.ts';
+import type { Copy, Inbox, InboxTimer, Ports, ReaderTimer } from '../inbox/state.ts';
 import { delayOf } from '../inbox/steps.ts';
-import type { EffectCollector } from './host.ts';
+import { whetherToFull } from '../whether.ts';
 import { timerOf } from './records.ts';
 import type { MessageEntry, SessionRecord } from './records.ts';
+import type { LogRequests, RequestHost } from './requests.ts';
 
 /** How many resourceparts the ledger remembers. */
 const NAMES = 32;
 
 export const logTimerOf = (timer: string): string => `${timer} log`;
 
-export function portsOf(host: EffectCollector): Ports {
+interface LogHost extends RequestHost {
+  readonly requests: LogRequests;
+  writeCopy(copy: Copy): void;
+  dropUnstorable(message: unknown): void;
+  returnToSender(entry: MessageEntry): void;
+}
+
+/** Whether a message that is never stored goes back when its session ends (RFC 6121 §8.5.3.2.1). */
+const isOwedError = ({ hadAddress, arrival: { isForTheMoment, routingType } }: MessageEntry): boolean =>
+  hadAddress && !isForTheMoment && whetherToFull(routingType, undefined, []).reach === 'bounce';
+
+export function portsOf(host: LogHost): Ports {
   const [{ requests }, { pageSize, window, offlineWait, offlineLimit }] = [host, host.account.settings];
   /** Only an archived message is in doubt after its login, so the margin decides nothing. */
   const runTimer =
@@ -39,8 +51,10 @@ export function portsOf(host: EffectCollector): Ports {
     write: (copy) => host.writeCopy(copy),
     read: (_, positions) => requests.read(positions.ranges),
     save: (_, save) => requests.save(save),
-    left({ message, traits, isReceived }: MessageEntry) {
-      if (!traits.isStorable && !isReceived) host.dropUnstorable(message);
+    left(entry: MessageEntry) {
+      if (entry.traits.isStorable || entry.isReceived) return;
+      if (isOwedError(entry)) host.returnToSender(entry);
+      else host.dropUnstorable(entry.message);
     },
     returnToSender: (entry: MessageEntry) => host.returnToSender(entry),
     secured() {},

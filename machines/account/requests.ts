@@ -7,9 +7,10 @@ import type { LedgerRecord } from '../inbox/needs.ts';
 import type { Ranges } from '../inbox/ranges.ts';
 import { STORE_RETRY_MS } from '../resource/clock.ts';
 import type { AccountEffect, AccountEvent } from './api.ts';
-import type { EffectCollector } from './host.ts';
+import type { LogEvent } from './log.ts';
 import { mergeLedger, shiftLedger, shiftRanges } from './positions.ts';
 import { MessageEntry, fromStore } from './records.ts';
+import type { AccountRecord } from './records.ts';
 
 export type StoreRequest<Message = unknown> = Extract<AccountEffect<Message>, { request: number }>;
 export type Answer<Message = unknown> = Extract<AccountEvent<Message>, { request: number }>;
@@ -19,6 +20,14 @@ export const SAVE_RETRY = 'writeRetry log';
 
 const answerTo = { loadLedger: 'ledger.loaded', readTexts: 'store.loaded', saveLedger: 'store.done' } as const;
 
+export interface RequestHost {
+  readonly account: AccountRecord;
+  readonly effects: AccountEffect[];
+  note(event: LogEvent): void;
+  beginTimer(timer: string, delayMs: number): void;
+  endTimer(timer: string): void;
+}
+
 export class LogRequests {
   /** What is added to a position of the store to get that in memory; undefined until the ledger is loaded. */
   offset: number | undefined;
@@ -27,9 +36,9 @@ export class LogRequests {
   saving: Omit<Save, 'ledger'> | undefined;
   /** What the store has not answered. */
   readonly asked = new Map<number, StoreRequest['type']>();
-  readonly #host: EffectCollector;
+  readonly #host: RequestHost;
 
-  constructor(host: EffectCollector) {
+  constructor(host: RequestHost) {
     this.#host = host;
   }
 

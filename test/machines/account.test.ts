@@ -335,3 +335,22 @@ test('a phone that has opted out between two pages reads all in order after its 
   phone.tell('session.resumed').show().ack().ack().ack();
   expect(phone.read()).toBe('1234');
 });
+
+test('a `normal` message that is never stored returns when the session that it names ends without it', () => {
+  const { account, client, write } = juliet();
+  const phone = client('phone').tell('acks.enabled');
+  const unstored = { messageType: 'normal', resource: 'phone', isStorable: false };
+  write('1', { ...unstored, isForTheMoment: false });
+  write('2', unstored);
+  phone.tell('stream.ended');
+  expect([phone.read(), account.returned]).toEqual(['12', ['1']]);
+});
+
+test('a client that withholds its count gets every page, as long as it shows that it reads', () => {
+  const { account, client, write } = juliet({ pageSize: 1, window: 1 });
+  write('123');
+  const phone = client('phone').tell('acks.enabled').show();
+  write('4');
+  for (const upTo of [1, 2, 3]) phone.tell('messages.read', { upTo });
+  expect([phone.read(), account.store.length]).toEqual(['1234', 3]);
+});
