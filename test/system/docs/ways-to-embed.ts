@@ -5,6 +5,8 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { parse } from 'ltx';
 import type { Element } from 'ltx';
 import { expect, onTestFinished } from 'vitest';
+import { stepStore } from '../../../properties/checker/account/store.ts';
+import type { Store, StoreRequest } from '../../../properties/checker/account/store.ts';
 import { createHubClient } from '../../../src/hub/client.ts';
 import { createHub } from '../../../src/hub/index.ts';
 import * as waystate from '../../../src/index.ts';
@@ -70,19 +72,11 @@ async function hosted(printed: AccountsOptions<string>, perform: Perform): Promi
 
 /** The least host of `stepAccount`, since `createAccounts` has defaults of its own. No timer runs out. */
 function stepped(state: AccountState<string>, perform: Perform): Tell {
-  const store = waystate.memoryAccountsStore<string>();
-  async function answer(effect: Extract<AccountEffect<string>, { request: number }>): Promise<AccountEvent<string>> {
-    const { type, request } = effect;
-    if (type === 'load') {
-      const messages = await store.load('juliet', effect.after, effect.limit);
-      return { type: 'store.loaded', request, messages, more: messages.length === effect.limit };
-    }
-    if (type === 'store') await store.append('juliet', [{ message: effect.message, had: effect.had }]);
-    else {
-      const { ranges } = effect;
-      await (type === 'delete' ? store.delete('juliet', ranges) : store.setAside('juliet', ranges, effect.resource));
-    }
-    return { type: 'store.done', request };
+  let store: Store<string> = { rows: [], lastSequence: 0 };
+  function answer(effect: StoreRequest<string>): AccountEvent<string> {
+    const [next, event] = stepStore(store, effect);
+    store = next;
+    return event;
   }
   let answered = Promise.resolve();
   function step(event: AccountEvent<string>): void {
