@@ -122,7 +122,7 @@ export class World {
     this.#closeAll();
     // Links and drains end by their timers. A server without a network must have no timer left (T8).
     if (hasNetwork(this.#programme)) this.#runOut();
-    else this.#disconnect();
+    this.#disconnect();
     return this.#run(accepted);
   }
 

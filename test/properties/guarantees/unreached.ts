@@ -5,6 +5,7 @@ import type { Place } from './places.ts';
  *  lines and folders may move. */
 export const unreached: Readonly<Record<string, readonly string[]>> = {
   'A client that fetches its messages is an exception of the guarantees.': [
+    "inbox/choice.ts: 'fetching'",
     'retrieval/pacing.ts',
     'retrieval/retrieval.ts',
   ],
@@ -35,8 +36,6 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'pep/',
     'message-of-the-day.ts: function keep',
     'arrive.ts: deliverWritten',
-    "arrive.ts: 'headline'",
-    'arrive.ts: whole()',
     'request-handlers.ts: headline.deliver',
     'presence/neighbours.ts',
     'features/privacy-lists.ts: activeList',
@@ -67,6 +66,8 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'stanzas/presence.ts: const isDue = (): boolean => hearsPresence',
     'homes/recovered-inbox.ts',
     'subscriptions/recovery.ts',
+    'inbox/accept.ts: } else noteUnsaved',
+    'inbox/storage.ts: returnToSender',
     'messages/: bounceUnstored',
     'messages/: refuseUnstored',
     'messages/fate.ts: store-failed',
@@ -84,6 +85,7 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
     'messages/: bounceOverLimit',
     'messages/fate.ts: offline-store-full',
     'messages/offline.ts: ...limit, room',
+    'log/stored.ts: isNotice',
   ],
   'No client blocks anybody, and no filter refuses anything.': [
     'messages/reach.ts: XEP-0191',
@@ -114,15 +116,14 @@ export const unreached: Readonly<Record<string, readonly string[]>> = {
   ],
   'The judges tell sessions apart by their nicks, so no two share one.': [
     'messages/accept.ts: isDraining === false',
+    'log/arrival.ts: superfluous',
   ],
   'A history can lead there, but so seldom that the run of this seed has none.': [
     'streams/receive.ts: kernel.dismiss',
     'homes/request-handlers.ts: account.expel',
     'account/host.ts: an error gets no error',
-    'messages/accept.ts: !isRefusal(reach)',
     'messages/fate.ts: neverReturned',
     'messages/reach.ts: toNobody',
-    'subscriptions/delivery.ts: deliverCopy',
   ],
 };
 
