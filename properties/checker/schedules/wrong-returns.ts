@@ -130,7 +130,10 @@ const keepsInbox: CoreMaker = toldMore(() => {
 /** Appends the first text of a save once more. */
 const storesTwice: CoreMaker = replacing((effect) => {
   if (effect.type !== 'store' || effect.operation.op !== 'inbox.save') return [effect];
-  const { account, texts: [text] } = effect.operation;
+  const {
+    account,
+    texts: [text],
+  } = effect.operation;
   if (text === undefined || !('xml' in text)) return [effect];
   const operation = { op: 'offline.append', account, at: text.at, xml: text.xml, limit: Infinity } as const;
   return [effect, { ...effect, request: -effect.request, operation }];

@@ -63,7 +63,8 @@ export class Backlog {
   /** A session denies a sender. It still learns that the sender has gone. */
   deny(reader: Reader, sender: string): void {
     reader.denied = sender;
-    const isDenied = (entry: Entry): boolean => entry.to === reader && entry.from === sender && entry.kind !== 'unavailable';
+    const isDenied = (entry: Entry): boolean =>
+      entry.to === reader && entry.from === sender && entry.kind !== 'unavailable';
     for (const entry of this.#remove(isDenied)) this.#refuse(entry, 'blocked-by-recipient');
   }
 
