@@ -247,7 +247,9 @@ describe.each([1, 2])('with %i workers', (workers) => {
       if (phone instanceof FrameClient) await sleep(10_000);
       flowOf(phone).resume();
       await phone.ended;
-      expect(phone.farewell()).toEqual({ errors: [], closed: false });
+      // Without acknowledgements, its answer to the closing tag would spare it a repetition.
+      const farewell = scene.acks ? { errors: [], closed: false } : { errors: ['connection-timeout'], closed: true };
+      expect(phone.farewell()).toEqual(farewell);
     });
   });
 });
