@@ -22,7 +22,8 @@ const set = (seat: number, child: string): Act => send(seat, `<iq type="set" id=
 const blocking = (name: string, jid: string) => `<${name} xmlns="urn:xmpp:blocking"><item jid="${jid}"/></${name}>`;
 const block = (seat: number, name: string): Act => set(seat, blocking('block', `${name}@localhost`));
 const noStore = '<no-store xmlns="urn:xmpp:hints"/>';
-const unarchived = send(2, `<message to="juliet@localhost/b" id="d1"><body>Hush</body>${noStore}</message>`);
+const noArchive = noStore.replace('no-', 'no-permanent-');
+const unarchived = send(2, `<message to="juliet@localhost/b" id="d1"><body>Hush</body>${noArchive}</message>`);
 const push = set(0, '<enable xmlns="urn:xmpp:push:0" jid="push@far.test" node="phone"/>');
 const toJuliet = send(2, '<message to="juliet@localhost" type="chat" id="d1"><body>Good night</body></message>');
 const inactive = '<inactive xmlns="urn:xmpp:csi:0"/>';
@@ -39,7 +40,14 @@ const scenes: Act[][] = [
   [logIn(0), logIn(2), { do: 'close', seat: 2 }, send(0, '<presence to="romeo@localhost" type="probe"/>')],
   [logIn(0, false), send(0, inactive), { do: 'far', xml: directed }, logIn(0)],
   [logIn(0, false), set(0, blocking('block', 'paris@far.test')), set(0, blocking('unblock', 'paris@far.test'))],
-  [{ do: 'log in', seat: 1, acks: 'acks', presence: false }, logIn(2), { do: 'go silent', seat: 1 }, unarchived],
+  [
+    { do: 'log in', seat: 1, acks: 'acks', presence: false },
+    logIn(2),
+    { do: 'go silent', seat: 1 },
+    unarchived,
+    { do: 'close', seat: 2 },
+    { do: 'pass', ms: 200_000 },
+  ],
   [logIn(0), send(0, '<presence to="tybalt@localhost" type="subscribe"/>'), block(0, 'tybalt')],
   [logIn(0), logIn(1), send(0, inactive), logIn(2), block(1, 'romeo')],
   [
@@ -93,7 +101,7 @@ test('each excused stanza makes a difference', async () => {
     send(0, '<iq id="d4" type="set" to="localhost"><visible xmlns="urn:xmpp:invisible:1"/></iq>'),
     { do: 'far', xml: `<iq id="d5" type="set" from="far.test" to="localhost"><session xmlns="${SESSION}"/></iq>` },
     ...[logIn(2), { do: 'drop', seat: 2 } as const],
-    send(0, `<message id="d6" to="romeo@localhost">${noStore.replace('no-', 'no-permanent-')}</message>`),
+    send(0, `<message id="d6" to="romeo@localhost">${noArchive}</message>`),
     { do: 'crash' },
     ...[logIn(0, false), logIn(1, false), { do: 'drop', seat: 1 } as const],
     { do: 'far', xml: '<message id="d7" from="paris@far.test" to="juliet@localhost/b" type="chat"/>' },
