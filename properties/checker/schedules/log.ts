@@ -117,6 +117,7 @@ export class Log {
       drainTimeoutMs: Infinity,
       lingerMs: Infinity,
       offlineWaitMs: mayExpire === 'wait' ? WAIT_MS : Infinity,
+      offlineLimit: Infinity,
       timerLatenessMs: 0,
       hasRoomFor: () => setsAside === true,
       longestAbsenceMs: () => WAIT_MS,
