@@ -10,10 +10,13 @@ import type { Copy, Ports, Reader, Save, Session } from '../../../machines/inbox
 import { expireInbox, isIdle, loseText, takeSaved, takeTexts } from '../../../machines/inbox/storage.ts';
 import { whetherToBare, whetherToFull } from '../../../machines/whether.ts';
 import { rangesOf } from '../../../machines/inbox/ranges.ts';
+import type { Ranges } from '../../../machines/inbox/ranges.ts';
 import { Failure } from './judge.ts';
 import { NAMES, PAGE, WINDOW } from './reference/protocol.ts';
 import type { AccountEvent, Effect, Event, Link, Loaded, Message, SessionEvent } from './reference/protocol.ts';
 import type { Follower } from './world.ts';
+
+const listOf = (ranges: Ranges): number[] => [...new RangeSet(ranges)];
 
 class Text extends Entry {
   readonly #message: Message;

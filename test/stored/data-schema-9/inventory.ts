@@ -72,4 +72,7 @@ async function heardBefore(id: string, visitor: Visitor): Promise<readonly strin
 
 /** Delay stamps are left out, since they depend on how fast the server has started. */
 const textsOf = (stanzas: readonly Element[]): readonly string[] =>
-  stanzas.map((stanza) => textOf(stanza.remove('delay', 'urn:xmpp:delay')));
+  stanzas.map((stanza) => {
+    stanza.remove('delay', 'urn:xmpp:delay');
+    return textOf(stanza);
+  });

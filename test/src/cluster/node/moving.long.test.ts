@@ -10,7 +10,6 @@ import type { Note } from '../../../../src/core/store/shards.ts';
 import { redacted } from '../../../../src/core/watching/redaction.ts';
 import { Clustered } from '../../../support/world/clustered.ts';
 import { Component } from '../../../support/world/component.ts';
-import { heard } from '../../../support/world/heard.ts';
 import { Resuming } from './resuming.ts';
 
 const SHARDS = [0, 1, 2, 3];
