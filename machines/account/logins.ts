@@ -44,7 +44,7 @@ export function expireLogin(host: Host, session: Session, timer: LoginTimer): vo
   if (delay !== undefined) advanceLogin(host, session, delay.event);
 }
 
-/** A client has sent a count, in an acknowledgement or a resumption, so it has read all that came before `<enabled/>`. */
+/** A client has sent a count, in `<a/>` or a resumption, so it has read all that came before `<enabled/>`. */
 export function confirmEarly(host: Host, session: Session): void {
   if (session.login.hasTag('awaitsAck')) advanceLogin(host, session, { type: 'ack.received' });
 }

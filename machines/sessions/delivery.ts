@@ -1,6 +1,6 @@
-/** Whether a session's transport takes more stanzas. While it doesn't, they wait in the account's log, where they outlive
- *  the connection. Spec: RFC 6120 §13.12, DESIGN D7. Not here: which stanzas are due (../inbox/), acknowledgements
- *  (../resource/acknowledged.ts). @module */
+/** Whether a session's transport takes more stanzas. While it doesn't, they wait in the account's log, where they
+ *  outlive the connection. Spec: RFC 6120 §13.12, DESIGN D7. Not here: which stanzas are due (../inbox/),
+ *  acknowledgements (../resource/acknowledged.ts). @module */
 import { setup } from 'xstate';
 import { stepOf } from '../engine/step.ts';
 import type { Cite } from '../engine/step.ts';

@@ -17,7 +17,6 @@ export const latenessReasons = {
   'passed-over': 'the message is late, since its reader had no presence when another client had received it',
   'late-unstored': 'the message or the later one is never stored, and another session has had it first',
   'other-address': 'the message is behind one for another address, and another session has had it first',
-  'could-not-wait': "the message was in an ended session's socket, and a later one could not wait in memory for that",
 } as const;
 
 export type LatenessReason = keyof typeof latenessReasons;
@@ -43,9 +42,6 @@ export interface Lateness {
   readonly isPassedOver: boolean;
   /** Another session has had it first, or was the one that it waited for. */
   readonly wasWithAnother: boolean;
-  /** That session had ended with the message in its socket, and the later one went to the store meanwhile: it was not
-   *  archived, so a crash would have lost it, or too many messages waited. */
-  readonly couldNotWait: boolean;
 }
 
 /** Why a message may be late.
@@ -59,6 +55,5 @@ export function reasonToBeLate(facts: Lateness): LatenessReason | undefined {
   if (facts.followsOptOut) return 'late-after-opt-out';
   if (!facts.wasWithAnother) return undefined;
   if (!facts.isStorable) return 'late-unstored';
-  if (!facts.hasSameAddress) return 'other-address';
-  return facts.couldNotWait ? 'could-not-wait' : undefined;
+  return facts.hasSameAddress ? undefined : 'other-address';
 }

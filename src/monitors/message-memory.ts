@@ -38,7 +38,7 @@ export interface Message {
   isAccepted: boolean;
   /** The stream on which its error was last written. */
   bouncedOn: string | undefined;
-  /** It need not be read: a privacy list denies it, too many wait, a client has a copy of it, or its id is ambiguous. */
+  /** It need not be read: a privacy list denies it, too many wait, a client has a copy, or its id is ambiguous. */
   isExcused: boolean;
 }
 

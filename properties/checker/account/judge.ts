@@ -119,7 +119,6 @@ const NO_REASON: Lateness = {
   followsFailedStore: false,
   isPassedOver: false,
   wasWithAnother: false,
-  couldNotWait: false,
 };
 
 export class Judge {

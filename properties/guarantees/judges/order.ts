@@ -3,8 +3,6 @@
 import type { Element } from 'ltx';
 import { reasonToBeLate } from '../../support/lateness.ts';
 import type { Lateness } from '../../support/lateness.ts';
-import { contents } from '../contents.ts';
-import { isOver } from '../play.ts';
 import type { Message, Rest, Session } from '../play.ts';
 import { isStored } from './exceptions.ts';
 import { delivery } from './obligations.ts';
@@ -13,8 +11,6 @@ import { holdersOf, isDelayed, messagesOf, readersOf, timesRequeued } from './re
 /** What the clients can tell of a message that a session has read behind later ones. No store fails here. */
 function latenessOf(sent: Message, stanza: Element, later: readonly Message[], reader: Session, rest: Rest): Lateness {
   const others = holdersOf(sent, rest).filter((each) => each !== reader);
-  const hasArchive = !rest.deployment.includes('noArchive') && !rest.deployment.includes('stanzaHost');
-  const isArchived = hasArchive && later.every(({ content }) => contents[content].isArchived);
   return {
     isDelayed: isDelayed(stanza),
     isStorable: isStored(sent) && later.some((each) => isStored(each)),
@@ -25,7 +21,6 @@ function latenessOf(sent: Message, stanza: Element, later: readonly Message[], r
     // What it has passed over comes only when it becomes available.
     isPassedOver: reader.hasBeenAvailable && readersOf(sent, rest).some((each) => each !== reader),
     wasWithAnother: others.length > 0,
-    couldNotWait: !isArchived && others.some(isOver),
   };
 }
 

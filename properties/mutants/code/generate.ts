@@ -10,8 +10,8 @@ import type { CodeMutant } from './schemata.ts';
 
 /** The folders and files that are measured. */
 const measured = [
-  /^machines\/messages\//,
-  /^machines\/(account\/(advance|delivery-events|lifecycle)|resource\/(run|visits))\./,
+  /^machines\/(inbox|sessions)\//,
+  /^machines\/(account\/(advance|lifecycle|log|logins|sockets)|resource\/(run|visits))\./,
   /^src\/core\/(messages|host|sessions|presence|homes|modules\/(federation|backend|features\/push))\//,
   /^src\/runtime\/bosh\//,
   /^src\/server\/operations\//,

@@ -171,7 +171,6 @@ function latenessOf(context: Context, { tracked, copy }: Reading, later: Reading
     isPassedOver:
       isReceived && !copy.session.statesIn(itself.arrived?.step ?? 0, later.copy.written.step).every(isAvailable),
     wasWithAnother: holders.length > 0,
-    couldNotWait: false,
   };
 }
 

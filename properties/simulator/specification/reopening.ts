@@ -1,5 +1,6 @@
 /** What a server may and must take back of the messages that only a socket has confirmed, when that socket's line
- *  dies. Spec: DESIGN D22, D33. Not here: the verdicts on a loss (custody.ts) and on a repetition (order.ts). @module */
+ *  dies. Spec: DESIGN D22, D33. Not here: the verdicts on a loss (custody.ts) and on a repetition (order.ts).
+ *  @module */
 import type { Message, Moment, Premises } from './log.ts';
 import type { Session } from './sessions.ts';
 

@@ -240,9 +240,7 @@ test('a second run tries the survivors of a report, or other checks', { timeout:
   const json = join(folder, 'report.json');
   const all = population().map(({ name }) => name);
   const fatal = all.find(
-    (name) =>
-      name.startsWith('machines/messages/routing/decide.ts deliverTo: account.inbox.isBehind(')
-      && name.endsWith('→ true'),
+    (name) => name.startsWith('machines/inbox/writer.ts pump: copy === undefined') && name.endsWith('→ true'),
   );
   const row = (name: string, result: Outcome['result']): Row => ({
     name,

@@ -12,11 +12,11 @@ import { machinesProject, testExample } from './machines-project.ts';
 const root = join(import.meta.dirname, '../../..');
 const { project, installed, run } = machinesProject();
 
-test('waystate-machines has under 1.15 MB unpacked, and depends on XState alone', async () => {
+test('waystate-machines has under 1.1 MB unpacked, and depends on XState alone', async () => {
   // Like npm's unpacked size, this counts only files. What a folder takes depends on the file system.
   const files = globSync(join(installed, '**')).filter((path) => statSync(path).isFile());
   const bytes = files.reduce((sum, file) => sum + statSync(file).size, 0);
-  expect(bytes).toBeLessThan(1_150_000);
+  expect(bytes).toBeLessThan(1_100_000);
   const { dependencies } = JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8'));
   expect(Object.keys(dependencies)).toEqual(['xstate']);
   expect((await publint({ pkgDir: installed, pack: false, strict: true })).messages).toEqual([]);

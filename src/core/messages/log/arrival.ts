@@ -78,9 +78,7 @@ export function enterLog(
   kernel.observers.onDecision?.(decisionOf(kernel, message, to, reach));
   const traits = traitsIn(kernel, account, message, isInArchive, isNotice);
   if (reach.reach === 'store' && !traits.isStorable && event?.occupants === undefined)
-    return dropUnstorable(kernel, message, to)
-      ? undefined
-      : refuseUnstored(kernel, message, to, 'no-account');
+    return dropUnstorable(kernel, message, to) ? undefined : refuseUnstored(kernel, message, to, 'no-account');
   // The question marks each session whose first presence waits, and the log writes nothing until that is processed.
   if (reach.reach !== 'route') isAnyComing(account);
   const entry = new MessageEntry(traits, sendersOf(message.attrs), to, at, xml);

@@ -401,17 +401,13 @@ test('a message that a socket has taken just before a reset is not lost (THEOREM
 
 test('a client that logs in while messages are given back reads the earlier ones first (THEOREMS T4)', async () => {
   const devices = { [ROMEO]: { roster: true } };
-  const fault = await faultOf(
-    { seed: 2141811533, config: { 'offline.waitMs': false }, bufferBytes: 4096 },
-    devices,
-    [
-      { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
-      { do: 'burst', by: ROMEO, to: JULIET_DESK, isFull: false, count: 20, then: 'rest' },
-      { do: 'read', by: JULIET_DESK, speed: 'stopped', then: 'rest' },
-      { do: 'cut', by: JULIET, how: 'silence', step: 14, isAtStore: true, then: 'rest' },
-      { do: 'join', by: JULIET, room: 0, nick: 'own', then: 'rest' },
-    ],
-  );
+  const fault = await faultOf({ seed: 2141811533, config: { 'offline.waitMs': false }, bufferBytes: 4096 }, devices, [
+    { do: 'read', by: JULIET, speed: 'stopped', then: 'rest' },
+    { do: 'burst', by: ROMEO, to: JULIET_DESK, isFull: false, count: 20, then: 'rest' },
+    { do: 'read', by: JULIET_DESK, speed: 'stopped', then: 'rest' },
+    { do: 'cut', by: JULIET, how: 'silence', step: 14, isAtStore: true, then: 'rest' },
+    { do: 'join', by: JULIET, room: 0, nick: 'own', then: 'rest' },
+  ]);
   expect(fault).toBeUndefined();
 });
 

@@ -252,12 +252,21 @@ describe('messages of a detached session', () => {
   test('come once and in their order from the state and the note that release 0.10 has left', async () => {
     const [juliet, from] = ['juliet@localhost', 'from="romeo@localhost/phone"'];
     const xmlOf = (id: string) => chat(id).replace('type=', `${from} type=`);
-    const entries = ['noted', 'both'].map((id) => ({ owner: account, peer: 'romeo@localhost', at: world.now + 1, xml: xmlOf(id) }));
+    const entries = ['noted', 'both'].map((id) => ({
+      owner: account,
+      peer: 'romeo@localhost',
+      at: world.now + 1,
+      xml: xmlOf(id),
+    }));
     await send(await logIn('juliet'), '</stream:stream>');
     await world.pass(1_000);
     const [, both] = (await store.perform({ op: 'archive.append', entries })) as { id: number }[];
     const [kernel, at] = [kernelIn(world.core)!, world.now];
-    const messages = [marked(kernel, xmlOf('both'), account, both!.id), xmlOf('saved')].map((xml) => ({ xml, to: juliet, at }));
+    const messages = [marked(kernel, xmlOf('both'), account, both!.id), xmlOf('saved')].map((xml) => ({
+      xml,
+      to: juliet,
+      at,
+    }));
     const former = { resources: [], messages, backlog: [{ xml: xmlOf('queued'), to: juliet }, { xml: xmlOf('copy') }] };
     const notes = {
       [HANDOFF_KEY]: { version: 1, shards: 1, at, account: former },
@@ -377,7 +386,9 @@ test("an event of a former room stays apart from its successor's after another n
   await send(romeo, create);
   await stopWithTwoWorkers();
   const texts = requests.flatMap((request) => (request as { texts?: object[] }).texts ?? []);
-  expect(texts.filter((text) => JSON.stringify(text).includes('<body>line</body>'))).toMatchObject([{ hasEnded: true }]);
+  expect(texts.filter((text) => JSON.stringify(text).includes('<body>line</body>'))).toMatchObject([
+    { hasEnded: true },
+  ]);
   await start(2, undefined, true);
   await logIn('juliet');
   expect(written().filter((xml) => xml.includes('<body>line</body>'))).toHaveLength(1);

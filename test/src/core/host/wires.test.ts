@@ -113,6 +113,18 @@ const checks: readonly Check[] = [
     ['desk: available juliet@localhost/desk, message'],
   ],
   [
+    'a client that logs in takes over the messages of one that may be resumed',
+    async (scene) => {
+      await scene.enable();
+      scene.juliet.drop();
+      await scene.send(scene.romeo, chat);
+      const desk = await scene.world.connect('juliet', 'desk');
+      await scene.send(desk, '<presence/>');
+      await scene.look('desk', desk);
+    },
+    ['desk: available juliet@localhost/desk, message'],
+  ],
+  [
     'a full JID is taken from a connected client',
     async (scene) => {
       await scene.send(scene.juliet, '<presence/>');

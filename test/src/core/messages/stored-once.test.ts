@@ -25,7 +25,7 @@ test('the next page follows although the store refuses to remove one', async () 
   const say = await begin({
     config: { asideTime: 0, pageLength: 1 },
     store: {
-      perform: (request) => request.op === 'inbox.save' ? Promise.reject(new Error('full')) : store.perform(request),
+      perform: (request) => (request.op === 'inbox.save' ? Promise.reject(new Error('full')) : store.perform(request)),
       close: () => store.close(),
     },
   });

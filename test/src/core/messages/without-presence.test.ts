@@ -206,13 +206,7 @@ test('a session gets past a message that was taken out of a queue', async () => 
   await say('n1', '2');
   const phone = await logIn('phone', listAgainst('paris'), privacy('<active name="quiet"/>'), ACKS, '<presence/>');
   const again = await resumeUnderList(phone);
-  let count = 0;
-  for (let next; (next = await again.next().catch(() => undefined));)
-    if (next !== 'closed' && next.attrs.xmlns === undefined) count += 1;
-  again.send(ack(count));
-  world.now += 10_000;
-  for (const timer of [...world.timers.keys()]) if (timer.startsWith('stored ')) world.fire(timer);
-  expect(await heard(again)).toEqual(['2']);
+  expect((await heard(again)).filter(Boolean)).toEqual(['2']);
 });
 
 test.each([

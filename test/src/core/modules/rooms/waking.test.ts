@@ -229,7 +229,9 @@ test('without push, a message costs the store its archive entry alone', async ()
   venue.world.effects.length = 0;
   await say();
   // The last request asks a driver that confirms nothing for its count.
-  const requests = venue.world.effects.flatMap((each) => (each.type === 'store' && !each.after ? each.operation.op : []));
+  const requests = venue.world.effects.flatMap((each) =>
+    each.type === 'store' && !each.after ? each.operation.op : [],
+  );
   expect(requests).toEqual(['archive.append']);
 });
 
