@@ -198,6 +198,8 @@ describe('resumption: without end', () => {
   async function watched(
     name: string,
   ): Promise<{ readonly client: StreamClient; readonly id: string; readonly jid: string; readonly writer: RawClient }> {
+    // The session would take over what waits for the detached ones of other tests.
+    await storedFor('mallory@localhost/');
     const writer = await bound(await siege.tcp(), 'tybalt', name);
     const session = await resumable('mallory', name);
     session.client.send(`<presence to='tybalt@localhost/${name}'/>`);
