@@ -21,6 +21,8 @@ export function advance(inbox: Inbox, event: Event): readonly Effect[] {
   else takeSessionEvent(inbox, inbox.sessions.find(({ id }) => id === event.session) as Session, event);
   if (ranksIn(inbox) !== ranks) for (const session of inbox.sessions) session.hidden = [];
   if (inbox.phase !== 'loaded') return inbox.effects;
+  // The pause after a failed read ends with the last session.
+  if (inbox.sessions.length === 0) inbox.hasReadFailed &&= inbox.isReading;
   choose(inbox);
   for (const session of inbox.sessions) pump(inbox, session);
   collect(inbox);

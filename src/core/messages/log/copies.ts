@@ -82,12 +82,29 @@ function writeMessage(kernel: Kernel, copy: Copy, entry: MessageEntry): void {
     noteLog(kernel, session.account, { type: 'copy.lost', copy });
     return void noteLog(kernel, session.account, { type: 'texts.lost', positions: [copy.position] });
   }
-  const isRead = isEarlier && session.fetched?.has(entry.archived) === true;
-  if (isRead && session.outbox?.hasArchiveResult !== true) return settleCopy(kernel, copy, 'copy.confirmed');
+  if (isEarlier && session.fetched?.has(entry.archived) === true) return settleFetched(kernel, copy);
   const parcel = awaitReceipt(kernel, copy, parcelFor(kernel, copy, entry));
   announce(kernel, entry);
   write(kernel, session, tracked(session, entry, parcel));
   if (isEarlier || parcel.kind === kinds.stored) askAfterPage(kernel, session);
+}
+
+const isResult = ({ kind }: Parcel): boolean => kind.source === 'archive';
+
+/** A client that has read a message in the archive is not sent it again. The receipt of its last result stands in for
+ *  that of the copy (XEP-0313 §6.3). */
+function settleFetched(kernel: Kernel, copy: Copy): void {
+  const session = sessionOf(copy);
+  const { outbox, socket } = session;
+  const last =
+    outbox?.waiting.findLast(isResult) ?? outbox?.lastUnreceived(isResult) ?? socket?.parcels.findLast(isResult);
+  if (last === undefined) return settleCopy(kernel, copy, outbox ? 'copy.acknowledged' : 'copy.confirmed');
+  const received = last.sequence === undefined ? 'copy.acknowledged' : 'copy.confirmed';
+  (last.waiters ??= []).push((isReceived) => {
+    if (copy.stage === 'sent') settleCopy(kernel, copy, isReceived ? received : 'copy.lost');
+  });
+  if (socket?.confirms === false) kernel.inboxes.toAsk.add(session);
+  askAfterPage(kernel, session);
 }
 
 /** The sessions that were written earlier messages in the running step. */
