@@ -13,6 +13,9 @@ import { unrecordedStep, unrecordedSummary, withState } from '../../inspector/vi
  *  messages together. */
 const most = { accounts: 100, characters: 500_000 };
 
+/** A delivered message is in the store too, until its receipt is confirmed and saved: as a rule for less than this. */
+const unconfirmedMs = 15_000;
+
 /** Parts of addresses, in lower case. */
 export interface Search {
   readonly from: string;
@@ -20,6 +23,7 @@ export interface Search {
 }
 
 /** @param known the recorder's rows, the newest first
+ *  @param storedSince since when the recorder knows each message that was stored for want of a client
  *  @returns these rows as they stand now, and those of messages that only the store has; `hasMore` if the store has
  *    messages that were not read */
 export async function withStoredMessages(
@@ -27,8 +31,10 @@ export async function withStoredMessages(
   config: StoreConfig,
   { from, to }: Search,
   known: readonly MessageRow[],
+  storedSince: number,
 ) {
   const { domain } = config;
+  const deliveredSince = Math.max(storedSince, Date.now() - unconfirmedMs);
   const [search = ''] = `@${domain}`.includes(to) ? [] : to.split('@');
   const page = await readAccountPage(store, { domain, search, after: '', limit: most.accounts, hasOffline: true });
   const isUnsettled = ({ fate }: MessageRow): boolean => fate === 'stored' || fate === 'waiting';
@@ -41,6 +47,7 @@ export async function withStoredMessages(
     const own = recorded.get(account) ?? [];
     const { states, unrecorded } = compare(stored, own);
     const found = unrecorded
+      .filter(({ at, isAside }) => isAside || at < deliveredSince)
       .map((message) => withState(rowOf(message), stored.ifPresent))
       .filter((row) => row.from.toLowerCase().includes(from) && row.to.toLowerCase().includes(to));
     return { states: own.map((row, index) => [row, states[index]] as const), found, hasMore: stored.hasMore };

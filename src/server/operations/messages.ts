@@ -84,7 +84,7 @@ const explain = operation({
     const states = words.length === 0 ? undelivered : [];
     const window = { sort: 'recent', offset: 0, limit: mostMessages, open: undefined, since: 0 } as const;
     const { list, silent } = await find({ kind: 'message', words, states, ...window });
-    const stored = await fromStore(context, search, list.messages);
+    const stored = await fromStore(context, search, list.messages, list.knownSince.stored);
     const all = cutPage(stored.rows, newestFirst, { limit: mostMessages });
     const page = cutPage(all.items, newestFirst, wanted);
     return {
@@ -109,11 +109,11 @@ const newestFirst = ({ at, n, to }: MessageRow): string =>
   [...[at, n].map((number) => Number.MAX_SAFE_INTEGER - Math.round(number)), to].join('-');
 
 /** A store that fails is a likely cause of the question, and must not prevent the answer. */
-async function fromStore({ store, config }: Context, search: Search, known: readonly MessageRow[]) {
+async function fromStore({ store, config }: Context, search: Search, known: readonly MessageRow[], since: number) {
   // Loaded only here: a server that nobody asks needs none of the inspector's code.
   const { withStoredMessages } = await import('../monitoring/stored-messages.ts');
   try {
-    return await unlessOutage(store, withStoredMessages(store, config(), search, known));
+    return await unlessOutage(store, withStoredMessages(store, config(), search, known, since));
   } catch (error) {
     const cause = error instanceof BackendError ? error.message : "The store can't be read.";
     return { rows: known, hasMore: true, warning: `${cause} Messages that wait there are missing.` };
