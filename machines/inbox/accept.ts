@@ -9,12 +9,12 @@ import type { Copy, Entry, Inbox, Reader, Session, Traits } from './state.ts';
 import { endWait, noteChanged, noteUnsaved } from './steps.ts';
 
 /** Whether too many messages wait. Only those count that no session holds, since its queue has a limit of its own. A
- *  room's event leaves half of the limit to direct messages, and the server's invitation has none.
+ *  room's event that no session takes leaves half of the limit to direct messages. The server's invitation has none.
  *  @param factor 2 if a session takes the message */
 function isFull({ needs, held, heldOfRooms, ports }: Inbox, { room }: Traits, factor: number): boolean {
   const { open, ofRooms } = needs;
   const { waiting } = ports.limits;
-  const limit = Math.max(factor * (room === 'event' ? Math.ceil(waiting / 2) : waiting), factor - 1);
+  const limit = Math.max(room === 'event' && factor === 1 ? Math.ceil(waiting / 2) : factor * waiting, factor - 1);
   if (room === 'invitation' || open.size - held < limit) return false;
   if (room === 'event') return true;
   return open.difference(ofRooms.event).difference(ofRooms.invitation).size - (held - heldOfRooms) >= limit;

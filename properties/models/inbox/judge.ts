@@ -18,7 +18,7 @@ export function check(holds: boolean, rule: string): void {
 export const countsFor = ({ room }: Message, other: Fact): boolean => room === 'event' || !other.message.room;
 
 export const limitOf = ({ room }: Message, hasTaker: boolean, limit: number): number =>
-  (hasTaker ? 2 : 1) * (room === 'event' ? Math.ceil(limit / 2) : room === 'invitation' ? Infinity : limit);
+  room === 'invitation' ? Infinity : hasTaker ? 2 * limit : room === 'event' ? Math.ceil(limit / 2) : limit;
 
 export class Judge {
   readonly #known: Knowledge;

@@ -67,7 +67,7 @@ export function mayTake(inbox: Inbox, session: Session, p: number): boolean {
 /** Only what no session holds counts, since a session's queue has a limit of its own. */
 function isFull({ open, sessions, limit, events, invitations }: Inbox, { room }: Message, factor: number): boolean {
   const waiting = minus(open.filter(isStorable), sessions.filter(isLive).flatMap(heldBy));
-  if (room === 'event') return waiting.length >= factor * Math.ceil(limit / 2);
+  if (room === 'event') return waiting.length >= (factor === 1 ? Math.ceil(limit / 2) : factor * limit);
   return room === undefined && minus(waiting, [...events, ...invitations]).length >= factor * limit;
 }
 
