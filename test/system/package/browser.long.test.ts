@@ -23,7 +23,9 @@ const feed = (input) => {
     effects.push(effect.type === 'send' ? effect.xml : effect.type);
     if (effect.type === 'restart') reader.restart();
     if (effect.type === 'authenticate') waiting.push({ type: 'sasl.succeeded', stream, account: parseBare('juliet@capulet.lit') });
-    if (effect.type === 'store') waiting.push({ type: 'store.replied', request: effect.request, reply: { exists: true, offline: 0 } });
+    if (effect.type !== 'store') continue;
+    const reply = effect.operation.op === 'account.read' ? { exists: true, offline: 0 } : null;
+    waiting.push({ type: 'store.replied', request: effect.request, reply });
   }
 };
 const receive = (text) => {
@@ -57,9 +59,11 @@ describe.runIf(isInstalled || process.env['WAYSTATE_REQUIRE_ALL'])(`package: in 
     const { effects, ...rest } = await page.evaluate('globalThis.told') as { readonly effects: readonly string[] };
     expect(effects).toEqual([
       'startTimer', 'open', expect.stringMatching(/^<stream:features>.*PLAIN/), 'authenticate', expect.stringMatching(/^<success /), 'restart', 'trust',
-      'open', expect.stringMatching(/^<stream:features><bind /), 'store', 'startTimer', 'cancelTimer',
-      expect.stringContaining('<jid>juliet@capulet.lit/balcony</jid>'), 'cancelTimer', 'startTimer',
+      'open', expect.stringMatching(/^<stream:features><bind /), 'store', 'store',
+      'startTimer', 'startTimer', 'cancelTimer', expect.stringContaining('<jid>juliet@capulet.lit/balcony</jid>'),
+      'cancelTimer', 'startTimer', 'startTimer', 'cancelTimer',
       '<message to="juliet@capulet.lit/balcony" from="juliet@capulet.lit/balcony"><body>Ay me!</body></message>',
+      'store', 'startTimer',
     ]);
     expect(rest).toEqual({ jid: 'juliet@capulet.lit/balcony', route: ['closed', [{ type: 'closeRoute' }]] });
     expect(complaints).toEqual([]);
