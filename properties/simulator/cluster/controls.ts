@@ -74,13 +74,12 @@ const rulesLeftOut: readonly Control[] = [
     plan: toTheDead,
   },
   {
-    name: 'delivers live before stored after a takeover',
+    name: 'lets a message pass one that was sent again after a takeover',
     refutedBy: 'C6',
-    parts: { between: wrong.servesBeforeItSettles },
+    parts: { between: wrong.delaysFirstRepetition },
     plan: planOf(both, [
-      [0, late('b', 'a', 9_000)],
-      [0, writing],
-      [100, dies('b')],
+      [0, dies('b')],
+      [10, writing],
       [200, writing],
     ]),
   },

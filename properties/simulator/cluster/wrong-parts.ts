@@ -30,13 +30,13 @@ export const dropsForStaleRoutes = (): Between => (told, step) => (isSentAgain(t
 export const keepsOldSessions = (): Between => (told, step) =>
   isShardRequest(told, 'account.bar') ? [answerTo(told)] : step(told);
 
-export function servesBeforeItSettles(): Between {
-  let opening: Arrival | undefined;
+export function delaysFirstRepetition(): Between {
+  let first: Arrival | undefined;
   return (told, step) => {
-    if (!isShardRequest(told, 'home.open'))
-      return step(told.type === 'timer.fired' && told.timer === 'settle' ? (opening ?? told) : told);
-    opening = told;
-    return [answerTo(told), { type: 'startTimer', timer: 'settle', delayMs: 20 }];
+    if (first !== undefined || !isSentAgain(told))
+      return step(told.type === 'timer.fired' && told.timer === 'repetition' ? (first ?? told) : told);
+    first = told;
+    return [answerTo(told), { type: 'startTimer', timer: 'repetition', delayMs: 1_000 }];
   };
 }
 
