@@ -42,6 +42,7 @@ export function portsOf(host: LogHost): Ports {
       },
       names: NAMES,
       page: Math.min(pageSize, window),
+      hasOneLimit: true,
       setsAside: true,
     },
     canWrite: (session: SessionRecord) => session.canWrite && !session.isDisconnected,

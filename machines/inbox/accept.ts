@@ -13,8 +13,9 @@ import { endWait, noteChanged, noteUnsaved } from './steps.ts';
  *  @param factor 2 if a session takes the message */
 function isFull({ needs, held, heldOfRooms, ports }: Inbox, { room }: Traits, factor: number): boolean {
   const { open, ofRooms } = needs;
-  const { waiting } = ports.limits;
-  const limit = Math.max(room === 'event' && factor === 1 ? Math.ceil(waiting / 2) : factor * waiting, factor - 1);
+  const { waiting, hasOneLimit = false } = ports.limits;
+  const hasHalf = room === 'event' && factor === 1 && !hasOneLimit;
+  const limit = Math.max(hasHalf ? Math.ceil(waiting / 2) : factor * waiting, factor - 1);
   if (room === 'invitation' || open.size - held < limit) return false;
   if (room === 'event') return true;
   return open.difference(ofRooms.event).difference(ofRooms.invitation).size - (held - heldOfRooms) >= limit;

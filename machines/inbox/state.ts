@@ -155,6 +155,8 @@ export type ReaderTimer = 'offlineWait' | 'offlineWaitLimit' | 'margin';
 export interface Limits {
   /** How many messages may wait while no session takes a new one; otherwise twice as many. */
   readonly waiting: number;
+  /** Whether a room's event has all of that, and not half. The host then has no notice of an overflow to give. */
+  readonly hasOneLimit?: boolean;
   /** How many resourceparts the ledger remembers, unless more have sessions. */
   readonly names: number;
   /** How many texts are read at a time. */
