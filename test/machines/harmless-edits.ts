@@ -31,11 +31,11 @@ export const equalLoginState: readonly Edit[] = [
   [
     '    unacknowledged: {',
     `    relistening: {
-      tags: 'records',
+      tags: 'listening',
       description: 'The client has spoken after a silence.',
       meta: receipt,
-      on: whileWritten,
-      after: { loginTimeout: { target: 'complete', meta: wait } },
+      on: beforeCounts,
+      after: { loginTimeout: { ...trusted, meta: wait } },
     },
     unacknowledged: {`,
   ],
