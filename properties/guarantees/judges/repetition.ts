@@ -39,6 +39,14 @@ export function readsWhatWasSent(session: Session, rest: Rest): void {
   }
 }
 
+/** Whether the session's client had a message, without acknowledgements, on a line that was reset or fell silent. The
+ *  server can't know that it has arrived (DESIGN D33). */
+const isReopened = (id: string, session: Session, { sessions }: Rest): boolean =>
+  sessions.slice(0, sessions.indexOf(session)).some((each) => {
+    const counts = each.traits.includes('acknowledges') || each.traits.includes('resumes');
+    return each.client === session.client && each.state === 'lost' && !counts && timesHad(each, id) > 0;
+  });
+
 /** Without presence, a client gets nothing again at its next login, under the same name or a new one. */
 export function readsNothingAgain(session: Session, rest: Rest): void {
   const received = receivedBefore(session, rest).filter((id) => !isOfPlugin(id, rest));
@@ -46,5 +54,6 @@ export function readsNothingAgain(session: Session, rest: Rest): void {
     if (session.hasBeenAvailable) delivery.allow('kept-for-presence', id, session.nick);
     else if (timesRequeued(id, rest) > 0) delivery.allow('requeued', id, session.nick);
     else if (isWithheld(id, session, rest)) delivery.allow('withheld', id, session.nick);
+    else if (isReopened(id, session, rest)) delivery.allow('reopened', id, session.nick);
     else delivery.expect('not again', { id, to: session }, knows(session, id)).toBe(false);
 }

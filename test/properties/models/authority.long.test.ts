@@ -18,7 +18,7 @@ const neverRefuses = rewritten(
   (_, head, rest) => `${head}type="result"${rest}`,
 );
 const withoutFilters: Wrappers = { wrapCore: (_core, config, settings) => createCore(config, featuresOf(settings)) };
-const everybodyExists = wrongStore('account.read', () => ({ exists: true, offline: 1 }));
+const everybodyExists = wrongStore('account.read', () => ({ exists: true, offline: 0 }));
 
 describe.each([
   { model: rightsOfHolders, wrong: lenient, fault: /: true; the model has false/ },

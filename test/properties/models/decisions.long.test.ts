@@ -14,6 +14,13 @@ type Step = CatalogueEntry['step'];
 const withoutEffects = (step: Step): Step =>
   Object.assign((...given: Parameters<Step>) => ({ ...step(...given), effects: [] }), step);
 
+const standingStill = (step: Step): Step =>
+  Object.assign((...given: Parameters<Step>) => ({ ...step(...given), state: given[0] }), step);
+
+/** These machines order nothing: their hosts only ask their states. */
+const haveNoEffects: readonly unknown[] = [real.stepMessage, real.stepDelivery, real.stepStall];
+const wrongStepOf = (step: Step): Step => (haveNoEffects.includes(step) ? standingStill(step) : withoutEffects(step));
+
 const stepWithout =
   (type: ResourceEffect['type']): Machines['stepResource'] =>
   (...given) => {
@@ -33,7 +40,7 @@ const wrongAccounts = [
   accountWith((event) => (event.type === 'timer.expired' && event.timer.startsWith('offlineWait') ? undefined : event)),
   accountWith((event) => (event.type === 'acks.enabled' ? undefined : event)),
   accountWith((event) => (event.type === 'messages.received' ? undefined : event)),
-  accountWith((event) => (event.type === 'store.loaded' ? { ...event, more: false } : event)),
+  accountWith((event) => (event.type === 'store.loaded' ? { ...event, messages: [] } : event)),
 ];
 
 const nothing = () => {};
@@ -79,7 +86,7 @@ const wrong: { readonly [Name in keyof Machines]?: readonly Machines[Name][] } =
   stepOf: [((machine) => withoutEffects(real.stepOf(machine))) as Machines['stepOf']],
   ...Object.fromEntries(
     Object.entries(real).flatMap(([name, value]) =>
-      real.catalogue.some(({ step }) => step === value) ? [[name, [withoutEffects(value as Step)]]] : [],
+      real.catalogue.some(({ step }) => step === value) ? [[name, [wrongStepOf(value as Step)]]] : [],
     ),
   ),
 };
