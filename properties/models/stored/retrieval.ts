@@ -19,7 +19,7 @@ const labelsOf = (messages: readonly Stored[]): string[] => messages.map(({ id }
 
 class Scene extends Stage {
   stored: Stored[] = [];
-  /** At the present login, the messages behind the last that its name had had. */
+  /** The messages that have been behind the last that the present login's name has had. */
   behindOwn: readonly Stored[] = [];
   /** Those that the requests of the present login have shown. */
   shown: readonly Stored[] = [];
@@ -29,8 +29,14 @@ class Scene extends Stage {
     return this.stored.filter((each) => !each.had.includes(jid) && isOwed(each));
   }
 
+  behindLastOf(jid: string): Stored[] {
+    const last = this.stored.findLastIndex(({ had }) => had.includes(jid));
+    return last === -1 ? [] : this.stored.slice(last + 1);
+  }
+
   noteRemoved({ jid, priority }: Session, messages: readonly Stored[]): void {
     for (const { had } of messages) had.push(jid);
+    this.behindOwn = [...this.behindOwn, ...this.behindLastOf(jid)];
     if (priority === 0) this.stored = this.stored.filter(({ had }) => !had.includes(jid));
   }
 
@@ -102,8 +108,7 @@ export const fetchedMessages: Model = {
       const name = random.pick(['bot', 'script', `new${run.stepCount}`]);
       const management = random.pick(['none', 'acks'] as const);
       const session = await scene.logIn(`${JULIET}/${name}`, { presence: null, management });
-      const last = scene.stored.findLastIndex(({ had }) => had.includes(session.jid));
-      scene.behindOwn = last === -1 ? [] : scene.stored.slice(last + 1);
+      scene.behindOwn = scene.behindLastOf(session.jid);
       scene.shown = scene.visibleTo(session);
       await (random.chance(0.5) ? scene.fetch(session, random) : scene.pick(session, random));
       if (random.chance(0.2)) await scene.show(session);
