@@ -39,7 +39,10 @@ export async function expectTakeover(open: () => Store): Promise<void> {
   newer.logIn('desk');
   older.write('not saved');
   older.accounts.send('nurse', { type: 'message.accepted', message: 'not stored', from: 'romeo' });
-  await expect.poll(() => [older.errors.length, older.returned]).toEqual([2, ['not stored']]);
+  // A process that already knows of its successor doesn't try the nurse's save, so the number of errors varies.
+  const refusal = 'Error: Another process has taken the store of these accounts.';
+  const outcome = () => [...new Set(older.errors.map(String)), older.returned];
+  await expect.poll(outcome).toEqual([refusal, ['not stored']]);
   await older.wait(0);
   expect([onReplaced.mock.calls.length, older.safe]).toEqual([1, ['before']]);
   await older.accounts.stop();
